@@ -43,7 +43,7 @@
 #define BASE_MEMORY (300 * MIB)
 #define MEMORY_PER_PARTITION (50 * MIB)
 #define MEMORY_PER_RECORD 1000.0 /* until data is moved to scratch storage */
-#define MEMORY_PER_OPEN_INSTANCE 4000.0
+#define MEMORY_PER_OPEN_INSTANCE 1600.0
 
 static double instances_of(const struct sim_workload_options *load, wg_time until) {
     double ns = until > load->from ? (double)(until - load->from) : 0;

@@ -29,6 +29,17 @@ steps: [{{ at: 1s, do: softPauseExporting }}, {{ at: {until}, do: resumeExportin
 """
 
 
+def waiting(seconds):
+    return f"""apiVersion: waggle/v1alpha1
+name: waiting
+cluster: {{ preset: zeebe, partitions: 1 }}
+processes: [{{ bpmn: {SCENARIOS.parent / "bench/scenarios/wait.bpmn"} }}]
+workload: [{{ process: wait, rate: 100/s, until: {seconds}s }}]
+exporters: [{{ id: one, type: recorder }}]
+verify: brief
+"""
+
+
 class Case(unittest.TestCase):
     def setUp(self):
         self.folder = Path(self.enterContext(tempfile.TemporaryDirectory()))
@@ -101,6 +112,10 @@ expect: [{ that: reached, event: backup.restored, min: 1 }]
         self.compare(scenario, *FORCED, share=0.15)
 
     @pytest.mark.slow
+    def test_waiting_instances(self):
+        self.compare(waiting(4), *FORCED, share=1)
+
+    @pytest.mark.slow
     def test_a_large_log_spills_by_itself(self):
         self.compare(paused(until="40s"))
 
@@ -128,6 +143,13 @@ verify: brief
         self.assertNotIn("memory.scratchBytes", run["counters"])
         self.assertLess(run["counters"]["memory.peakBytes"], 4 << 20)
 
+    def test_a_restore_does_not_fill_the_empty_part_either(self):
+        more = "steps: [{ at: 45s, do: restoreBackup }]\n"
+        more += "expect: [{ that: reached, event: backup.restored, min: 1 }]"
+        run = self.finish(self.start(self.scenario("rate: 10/m, until: 1m", more=more)), 0)
+        self.assertNotIn("memory.scratchBytes", run["counters"])
+        self.assertLess(run["counters"]["memory.peakBytes"], 6 << 20)
+
     @pytest.mark.slow
     def test_backups_of_the_same_frames_are_compressed_once(self):
         load = "rate: 2/s, until: 5m"
@@ -147,6 +169,19 @@ verify: brief
             for words in ((), FORCED, ("--shortcuts", "no-shared-bytes"))
         ]
         self.assertEqual(len({run["hash"] for run in runs}), 1)
+
+
+class WaitingInstances(Case):
+    def check(self, seconds):
+        (self.folder / "case.yaml").write_text(waiting(seconds))
+        words = [WAGGLE, "check", self.folder / "case.yaml"]
+        environment = {**os.environ, "WAGGLE_MEMORY": "2GiB"}
+        return subprocess.check_output(words, text=True, stderr=subprocess.STDOUT, env=environment)
+
+    def test_check_warns_only_if_they_do_not_fit(self):
+        warning = "a run is limited to 2.0 GiB of memory"
+        self.assertNotIn(warning, self.check(7000))
+        self.assertIn(warning, self.check(13000))
 
 
 class Limits(Case):

@@ -44,6 +44,7 @@
 #define MEMORY_PER_PARTITION (50 * MIB)
 #define MEMORY_PER_RECORD 1000.0 /* until data is moved to scratch storage */
 #define MEMORY_PER_OPEN_INSTANCE 1600.0
+#define MEMORY_PER_OPEN_BYTE 3.7 /* of its variables */
 
 static double instances_of(const struct sim_workload_options *load, wg_time until) {
     double ns = until > load->from ? (double)(until - load->from) : 0;
@@ -197,7 +198,8 @@ struct sim_run_size sim_run_size_of(const struct sim_scenario *scenario) {
         const struct sim_workload_options *load = &scenario->workloads[i];
         double instances = instances_of(load, sim_workload_end(scenario, load));
         if (load->process != SIM_PROCESS_ONE_TASK) {
-            size.open_bytes += instances * (MEMORY_PER_OPEN_INSTANCE + load->variable_bytes);
+            size.open_bytes += instances * (MEMORY_PER_OPEN_INSTANCE +
+                                            MEMORY_PER_OPEN_BYTE * load->variable_bytes);
         }
     }
     double unspilled = size.records * MEMORY_PER_RECORD + 8 * bytes;

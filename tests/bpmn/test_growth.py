@@ -8,10 +8,12 @@ import pytest
 from bench_growth import SHAPES, flow, mapped_tasks, scenario_of
 
 
-def run(folder, elements):
+def run(folder, elements, **keys):
     folder.mkdir()
+    path = scenario_of(folder, elements)
+    path.write_text(json.dumps(json.loads(path.read_text()) | keys))
     options = ["--seed", "1", "--repeat", "0", "--out", folder / "out"]
-    words = ["run", scenario_of(folder, elements), *options]
+    words = ["run", path, *options]
     done = subprocess.run([built.WAGGLE, *words], capture_output=True, text=True, check=False)
     assert done.returncode == 0, done.stdout + done.stderr
     return json.loads((folder / "out/results.json").read_text())["runs"][0]
@@ -31,3 +33,9 @@ def test_a_response_is_chosen_for_a_gateway_far_behind_its_mapping(tmp_path):
     counters = run(tmp_path / "far", mapped_tasks(40, "fork") + gateway)["counters"]
     assert counters["bpmn.completed"] == counters["client.instancesCreated"] > 0
     assert counters["client.incidentsResolved"] == counters["bpmn.openIncidents"] == 0
+
+
+def test_a_scenario_of_0_10_writes_the_records_that_its_recordings_expect(tmp_path):
+    elements, size = SHAPES["exclusive gateways"]
+    result = run(tmp_path / "old", elements(size), writtenFor="0.10.0")
+    assert result["records"]["committed"] == 8224  # as release 0.10.0 does

@@ -119,6 +119,9 @@ static void make_clients(struct sim_cluster *c) {
     if (c->scenario->written_for >= SIM_RELEASE_OF_DEFAULTS) { /* older recordings would not fit */
         sim_workload_pace_ending(c->workload);
     }
+    if (c->scenario->written_for <= SIM_RELEASE_0_10) {
+        sim_workload_look_far_ahead(c->workload);
+    }
     if (!sim_has_varied_payloads(c->scenario)) {
         sim_workload_use_uniform_payloads(c->workload);
     }

@@ -307,7 +307,8 @@ static void leave(struct walk *walk, uint32_t element);
 static void move_on(struct walk *walk, const struct wg_model_element *e) {
     uint32_t before = walk->fallback_gateways;
     if (decides(e)) {
-        if (walk->plan->answers && before > FALLBACK_GATEWAYS_MAX) {
+        if (walk->plan->answers && before > FALLBACK_GATEWAYS_MAX &&
+            !walk->plan->guess->looks_far_ahead) {
             return;
         }
         walk->fallback_gateways += before > 0;
@@ -616,7 +617,7 @@ static void respond(struct walk *walk, uint32_t element) {
         fix(walk->plan, wg_model_property(walk->model, at, WG_PROP_ITEM));
     }
     if (walk->plan->guess->occasion == GUESS_RESPONSE) {
-        if (walk->model->count > UNREAD_NODES_MAX &&
+        if (walk->model->count > UNREAD_NODES_MAX && !walk->plan->guess->looks_far_ahead &&
             has_only_unread_outputs(walk->model, element)) {
             walk->nodes_left = UNREAD_NODES_MAX;
         }

@@ -26,6 +26,7 @@ struct workload_guess {
     struct wg_feel_scope scope;   /* what it sees */
     const struct wg_bytes *fixed; /* variables that are never made up */
     uint32_t fixed_count;
+    bool looks_far_ahead; /* see sim_workload_look_far_ahead */
     uint64_t serial;
     struct sim_stream *stream; /* of which flows are taken */
 };

@@ -158,6 +158,7 @@ struct wg_bytes guide_variables(struct sim_workload *w, const struct thing *thin
                                              .now_ms = g->log_ms},
                                    .fixed = g->fixed,
                                    .fixed_count = g->fixed_count,
+                                   .looks_far_ahead = w->looks_far_ahead,
                                    .serial = ++g->serial,
                                    .stream = &g->stream};
     struct wg_bytes said, made;

@@ -85,6 +85,8 @@ struct sim_workload *sim_workload_new(const struct sim_workload_options *options
 
 void sim_workload_use_uniform_payloads(struct sim_workload *w) { w->has_uniform_payloads = true; }
 
+void sim_workload_look_far_ahead(struct sim_workload *w) { w->looks_far_ahead = true; }
+
 void sim_workload_free(struct sim_workload *w) {
     if (w == NULL) {
         return;

@@ -71,6 +71,8 @@ void sim_workload_free(struct sim_workload *w);
 void sim_workload_pace_ending(struct sim_workload *w);
 /* Large variables then repeat one letter, as they did until 0.10. */
 void sim_workload_use_uniform_payloads(struct sim_workload *w);
+/* Responses then consider all of a large model, as recordings of 0.10 expect. */
+void sim_workload_look_far_ahead(struct sim_workload *w);
 void sim_workload_start(struct sim_workload *w, wg_time now);
 void sim_workload_on_timer(struct sim_workload *w, uint32_t id, wg_time now);
 /* A message of that name and correlation key has reached an instance, as exported records tell;

@@ -233,7 +233,7 @@ struct sim_workload {
     uint32_t trickles;                     /* instances of the trickle so far */
     struct partition_client *clients; /* [partitions + 1] */
     struct sim_stream arrivals, work, payloads;
-    bool has_uniform_payloads;
+    bool has_uniform_payloads, looks_far_ahead;
     struct request_slot *requests;
     struct job_slot *jobs;
     uint32_t request_slots, job_slots, order_slots, message_slots;

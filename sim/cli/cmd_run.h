@@ -7,7 +7,7 @@
 
 /* The options of `waggle run`, followed by those that only `waggle swarm` has. The first ones mean
  * something else for swarm, which skips them and has its own entries. */
-#define CLI_RUN_OPTIONS 45
+#define CLI_RUN_OPTIONS 46
 #define CLI_RUN_ONLY 12
 #define CLI_SWARM_ONLY 4
 extern const struct cli_option cli_run_options[];

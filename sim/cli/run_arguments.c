@@ -1,5 +1,6 @@
 /* Options of `waggle run`. */
 #include "sim/cli/cmd_run.h"
+#include "sim/scenario/scenario_load.h"
 #include "sim/sweep/progress.h"
 #include "sim/sweep/shard_auto.h"
 #include "sim/world/shortcuts.h"
@@ -49,6 +50,9 @@ const struct cli_option cli_run_options[] = {
     {"seed", 0, "S", "Run each scenario once with this seed", CLI_ON_SELECTION},
     {"seeds", 0, "A..B|N",
      "Run seeds A to B of each scenario, counted from 0, or its first N seeds", CLI_ON_SELECTION},
+    {"seed-salt", 0, "TEXT",
+     "Run other seeds, which this text selects, such as the ID of a nightly CI run",
+     CLI_ON_SELECTION},
     {"j", 'j', "N", "Number of parallel workers (default: one per processor)", CLI_ON_EXECUTION},
     {"shard", 0, "I/N|auto|auto/N",
      "Run only shard I (from 1) of N; auto reads it from Slurm, Kubernetes or GitLab variables",
@@ -224,6 +228,16 @@ static bool take_seeds(struct cli_run_arguments *arguments, const char *value) {
     return false;
 }
 
+/* An empty text is most likely an unset variable, which would repeat the same seeds. */
+static bool take_seed_salt(struct cli_run_arguments *arguments, const char *value) {
+    if (value[0] == '\0') {
+        cli_usage_error("--seed-salt takes a text that is not empty");
+        return false;
+    }
+    arguments->index_offset = sim_scenario_seed(value, 0) % CLI_INDEX_MAX;
+    return true;
+}
+
 static bool add_reporter(struct cli_run_arguments *arguments, struct cli_reporter reporter) {
     if (arguments->reporter_count == CLI_REPORTERS_MAX) {
         cli_usage_error("more than %d reporters", CLI_REPORTERS_MAX);
@@ -382,6 +396,9 @@ bool cli_run_take(void *ctx, const struct cli_option *option, const char *value)
     }
     if (is(option, "seeds")) {
         return take_seeds(arguments, value);
+    }
+    if (is(option, "seed-salt")) {
+        return take_seed_salt(arguments, value);
     }
     if (is(option, "profile")) {
         return take_word(option, value, &arguments->profile);

@@ -29,6 +29,7 @@ struct cli_run_arguments {
     uint32_t seed_source;              /* enum cli_seed_source */
     uint64_t seed;                     /* literal */
     uint64_t first_index, last_index;  /* of the seeds of each scenario */
+    uint64_t index_offset;             /* added to every index; at most CLI_INDEX_MAX */
     uint32_t profile;                  /* enum cli_profile */
     uint32_t jobs;
     uint64_t shard, shards;            /* shard from 1; shards 1 = everything */

@@ -27,11 +27,12 @@ static json_t *seeds_of(const struct cli_run_arguments *arguments,
     if (arguments->seed_source == CLI_SEED_LITERAL) {
         return json_integer((json_int_t)arguments->seed);
     }
+    json_int_t offset = (json_int_t)arguments->index_offset;
     if (arguments->seed_source == CLI_SEEDS_BY_INDEX) {
-        return json_pack("[II]", (json_int_t)arguments->first_index,
-                         (json_int_t)arguments->last_index);
+        return json_pack("[II]", offset + (json_int_t)arguments->first_index,
+                         offset + (json_int_t)arguments->last_index);
     }
-    return json_pack("[iI]", 0, (json_int_t)counts[arguments->profile] - 1);
+    return json_pack("[II]", offset, offset + counts[arguments->profile] - 1);
 }
 
 /* Those that show in results. */
@@ -142,11 +143,10 @@ bool cli_plan_write(const json_t *plan, const char *run_dir) {
     return good;
 }
 
-/* Two numbers from `least` on, the first not above the second. */
-static bool is_range(json_t *pair, json_int_t least) {
+/* Two numbers from `least` to `most`, the first not above the second. */
+static bool is_range(json_t *pair, json_int_t least, uint64_t most) {
     json_int_t a, b;
-    return json_unpack(pair, "[II!]", &a, &b) == 0 && least <= a && a <= b &&
-           (uint64_t)b <= CLI_INDEX_MAX;
+    return json_unpack(pair, "[II!]", &a, &b) == 0 && least <= a && a <= b && (uint64_t)b <= most;
 }
 
 static bool is_scenario(json_t *scenario) {
@@ -155,7 +155,8 @@ static bool is_scenario(json_t *scenario) {
     return json_unpack(scenario, "{s:s, s:s, s:s, s:o}", "name", &name, "hash", &hash, "inputs",
                        &inputs, "seeds", &seeds) == 0 &&
            cli_is_scenario_name(name) &&
-           (json_is_integer(seeds) ? json_integer_value(seeds) >= 0 : is_range(seeds, 0));
+           (json_is_integer(seeds) ? json_integer_value(seeds) >= 0
+                                   : is_range(seeds, 0, 2 * CLI_INDEX_MAX)); /* with a salt */
 }
 
 static const char *flaw_of(json_t *plan) {
@@ -171,7 +172,8 @@ static const char *flaw_of(json_t *plan) {
         return "written by a version of waggle that did not record its shard and seeds; run it "
                "again";
     }
-    bool good = is_range(shard, 1) && json_is_object(options) && json_array_size(scenarios) > 0;
+    bool good = is_range(shard, 1, CLI_INDEX_MAX) && json_is_object(options) &&
+                json_array_size(scenarios) > 0;
     for (size_t i = 0; i < json_array_size(scenarios); i++) {
         good = good && is_scenario(json_array_get(scenarios, i));
     }

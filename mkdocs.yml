@@ -63,6 +63,7 @@ nav:
       - reference/fault-types.md
       - reference/events.md
       - reference/moments.md
+      - reference/sequences.md
       - reference/causes.md
       - reference/workload.md
       - reference/processes.md

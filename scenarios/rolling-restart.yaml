@@ -8,15 +8,16 @@ question: Does a rolling restart lose or duplicate records?
 cluster: { preset: small, costs: fast, version: generic, brokers: 3, partitions: 3, replicationFactor: 3 }
 anyMoment: off
 seeds: { demo: 3 }
+duration: 4m
 workload:
-  - { process: one-task, rate: 15/s, until: 4m }
+  - { process: one-task, rate: 15/s }
 exporters:
   - { id: bulky, type: recorder, args: { bulk: { size: 100, delay: 1 } }, sink: { latency: 5ms } }
   - { id: prompt, type: recorder }
 faults:
   - { at: 30s, fault: broker.stop, target: { broker: 0 }, for: 20s }
-  - { at: 80s, fault: broker.stop, target: { broker: 1 }, for: 20s }
-  - { at: 130s, fault: broker.stop, target: { broker: 2 }, for: 20s }
+  - { after: { previous: recovered }, fault: broker.stop, target: { broker: 1 }, for: 20s }
+  - { after: { previous: recovered }, fault: broker.stop, target: { broker: 2 }, for: 20s }
 expect:
   - { that: reached, event: broker.restart, min: 3, max: 3 }
   - { that: duplicates.ratio, exporter: prompt, max: 25% }

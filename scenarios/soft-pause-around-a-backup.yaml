@@ -9,16 +9,16 @@ cluster: { preset: small, costs: fast, version: generic,
   brokers: 3, partitions: 2, replicationFactor: 3, snapshotPeriod: 1m, backup: { store: simulated } }
 anyMoment: off
 workload:
-  - { process: one-task, rate: 5/s, until: 220s }
+  - { process: one-task, rate: 5/s }
 exporters:
   - { id: index, type: recorder, args: { bulk: { size: 50, delay: 2 } } }
 steps:
-  - { at: 80s, do: softPauseExporting }         # 1
-  - { at: 100s, do: takeBackup, backup: 1 }     # 2
-  - { at: 115s, do: backupStatus, backup: 1 }   # 3
-  - { at: 120s, do: resumeExporting }           # 4
-  - { at: 160s, do: restoreBackup, backup: 1 }  # 5, the pause was not part of it
-  - { at: 180s, do: partitionStatus }           # 6
+  - { at: 80s, do: softPauseExporting }                               # 1
+  - { after: { previous: completed }, do: takeBackup, backup: 1 }     # 2
+  - { after: { previous: completed }, do: backupStatus, backup: 1 }   # 3
+  - { after: { previous: completed }, do: resumeExporting }           # 4
+  - { after: { previous: recovered }, do: restoreBackup, backup: 1 }  # 5, the pause was not part of it
+  - { after: { previous: recovered }, do: partitionStatus }           # 6
 expect:
   - { that: answer, step: 2, status: 202 }
   - { that: answer, step: 3, status: 200, json: { state: COMPLETED } }

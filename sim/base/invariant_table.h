@@ -107,7 +107,7 @@ INVARIANT(EXPORTER_UPGRADE, "exporter-upgrade",
                     "ever.",
           .traits = TRAIT_WITHOUT_FAULT)
 INVARIANT(FAULT_TARGET, "fault-target",
-          .phrase = "a fault found no target",
+          .phrase = "a fault or step could not start",
           .advice = "The fault was not injected, so it tested nothing. Change its time, trigger "
                     "or target.")
 INVARIANT(FLOW_CONTROL, "flow-control", .phrase = "a leader exceeded its flow control limits")

@@ -626,6 +626,11 @@ REASON(NO_TARGET, FAULT_TARGET, "no-target",
        .meaning = "Nothing matched the fault's target when it was due.")
 REASON(TRIGGER_NOT_REACHED, FAULT_TARGET, "trigger-not-reached",
        .meaning = "The event that the fault waits for did not occur.")
+REASON(SEQUENCE_STALLED, FAULT_TARGET, "sequence-stalled",
+       .meaning = "A fault or step did not start, because the previous one never completed, or "
+                  "the cluster never recovered from it.",
+       .advice = "Find out what held up the previous one. If it only needs more time, set a longer "
+                 "`duration`.")
 
 REASON(HEARTBEAT_MISSING, HEARTBEAT, "heartbeat-missing",
        .meaning = "The receiver got no heartbeat for longer than `silence`.")

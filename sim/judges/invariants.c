@@ -43,8 +43,9 @@ static const struct sim_invariant found_by_run[] = {
      "reported once, with what it cost (docs/reference/mistakes.md).",
      NULL, "configuration"},
     {"fault-target",
-     "Every fault in the scenario finds its target, and the event that it waits for occurs.", NULL,
-     "configuration"},
+     "Every fault in the scenario finds its target, and whatever a fault or step must wait for "
+     "occurs.",
+     NULL, "configuration"},
     {"expectation", "Every entry of the scenario's `expect` list is met.", NULL, "configuration"}};
 #define FOUND_BY_RUN ((uint32_t)(sizeof found_by_run / sizeof found_by_run[0]))
 static_assert(RULE_COUNT + FOUND_BY_RUN <= SIM_INVARIANTS_MAX, "raise SIM_INVARIANTS_MAX");

@@ -131,6 +131,9 @@ static bool can_reach_target(const struct sim_cluster *c, const struct wg_run_re
 static void add_faults(const struct sim_cluster *c, struct wg_run_result *result) {
     for (uint32_t i = 0; i < c->scenario->fault_count; i++) {
         const struct sim_fault_options *fault = &c->scenario->faults[i];
+        if (sim_fault_plan_is_held(c->faults, i) && sim_fault_plan_is_held(c->faults, i - 1)) {
+            continue; /* the fault at which its sequence has stalled stands for the rest */
+        }
         struct sim_fault_span span = sim_fault_span_of(c, i);
         struct wg_action action = {.kind = WG_ACTION_FAULT,
                                    .name = sim_fault_row(fault->kind)->name,

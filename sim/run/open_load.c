@@ -13,8 +13,8 @@
 
 static wg_time later(wg_time a, wg_time b) { return a > b ? a : b; }
 
-/* For an event or the end of a step. The event may be the next snapshot or backup. */
-static wg_time patience_of(const struct sim_scenario *scenario) {
+/* The event may be the next snapshot or backup. */
+wg_time sim_patience_for_steps(const struct sim_scenario *scenario) {
     wg_time period = later(scenario->cluster.snapshot_period, scenario->cluster.store.every);
     return later(SHORTEST_PATIENCE, 2 * period);
 }
@@ -50,11 +50,13 @@ bool sim_open_load_continues(struct sim_open_load *load, const struct sim_cluste
     struct sim_fault_history faults = sim_fault_history_of(c);
     wg_time tail = sim_load_tail(scenario);
     wg_time end = c->t0 + sim_load_end(scenario);
+    wg_time last_step = sim_steps_last_due(c);
+    end = later(end, last_step < 0 ? 0 : c->t0 + last_step + tail);
     end = later(end, faults.last_end == 0 ? 0 : faults.last_end + tail);
     end = later(end, faults.last_endless == 0 ? 0 : faults.last_endless + SIM_ENDLESS_FAULT_LOAD);
     bool is_awaited = sim_fault_plan_waiting(c->faults) > 0 ||
                       (load->step_pending_at != 0 && c->now < load->step_pending_at + tail);
-    if (c->now < end || (is_awaited && c->now < end + patience_of(scenario))) {
+    if (c->now < end || (is_awaited && c->now < end + sim_patience_for_steps(scenario))) {
         return true;
     }
     return !faults.is_any_active && is_recovering(load, c);

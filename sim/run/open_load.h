@@ -12,6 +12,9 @@ struct sim_open_load {
     uint64_t backlog;        /* at the previous look */
 };
 
+/* How long a run waits for an event, or for the end of a step. */
+wg_time sim_patience_for_steps(const struct sim_scenario *scenario);
+
 /* After each check of the chaos phase. */
 void sim_open_load_tick(struct sim_open_load *load, const struct sim_cluster *c);
 /* Asked once the chaos phase could end otherwise. False if every workload has `until`. */

@@ -39,6 +39,7 @@
 #include "sim/run/sanitizer.h"
 #include "sim/run/scenario_end.h"
 #include "sim/run/segment_ends.h"
+#include "sim/run/sequences.h"
 #include "sim/run/stable_core.h"
 #include "sim/run/story/delays.h"
 #include "sim/run/story/incident_marks.h"
@@ -211,10 +212,8 @@ static wg_time chaos_end(const struct sim_cluster *c) {
     wg_time end = c->t0 + c->scenario->duration;
     wg_time load_end = c->t0 + sim_load_end(c->scenario);
     end = load_end > end ? load_end : end;
-    for (uint32_t i = 0; i < c->scenario->step_count; i++) {
-        wg_time at = c->t0 + c->scenario->steps[i].at;
-        end = at > end ? at : end;
-    }
+    wg_time last_step = c->t0 + sim_steps_last_due(c);
+    end = last_step > end ? last_step : end;
     wg_time busy = c->scenario->heal == SIM_HEAL_CORE_FIRST ? sim_fault_plan_last_start(c->faults)
                                                             : sim_fault_plan_busy_until(c->faults);
     return busy != WG_TIME_NEVER && busy > end ? busy : end;
@@ -269,6 +268,23 @@ static bool ends_probe_early(struct sim_cluster *c) {
     return true;
 }
 
+static bool run_disturbances(struct sim_cluster *c, struct sim_sequences *sequences) {
+    struct sim_open_load load = {0};
+    while (c->visited || c->now < chaos_end(c) ||
+           (prolongs_chaos(c) && may_still_trigger(c)) ||
+           sim_sequences_continue(sequences, chaos_end(c)) ||
+           sim_close_limit_is_pending(c->port, c->now) || sim_open_load_continues(&load, c)) {
+        if (!run_to_check(c, CHECK_EVERY) || ends_probe_early(c)) {
+            return false;
+        }
+        sim_segment_ends_tick(c->segment_ends);
+        sim_open_load_tick(&load, c);
+        sim_faults_await_requests(c);
+        sim_sequences_tick(sequences);
+    }
+    return true;
+}
+
 static bool chaos(struct sim_cluster *c) {
     c->t0 = c->now;
     c->run->black_box->log.t0 = c->t0;
@@ -278,20 +294,15 @@ static bool chaos(struct sim_cluster *c) {
     sim_fault_plan_on_start(c->faults, c->t0);
     publish_work(c);
     __atomic_store_n(&c->run->black_box->heals_at_ns, chaos_end(c), __ATOMIC_RELAXED);
-    struct sim_open_load load = {0};
-    while (c->visited || c->now < chaos_end(c) ||
-           (prolongs_chaos(c) && may_still_trigger(c)) ||
-           sim_close_limit_is_pending(c->port, c->now) || sim_open_load_continues(&load, c)) {
-        if (!run_to_check(c, CHECK_EVERY) || ends_probe_early(c)) {
-            return false;
-        }
-        sim_segment_ends_tick(c->segment_ends);
-        sim_open_load_tick(&load, c);
-        sim_faults_await_requests(c);
+    struct sim_sequences *sequences = sim_sequences_new(c);
+    bool continues = run_disturbances(c, sequences);
+    if (continues) {
+        c->chaos_ended_at = c->now;
+        report_waiting_faults(c);
+        sim_sequences_report(sequences);
     }
-    c->chaos_ended_at = c->now;
-    report_waiting_faults(c);
-    return true;
+    sim_sequences_free(sequences);
+    return continues;
 }
 
 static bool is_light(const struct sim_cluster *c) {

@@ -83,6 +83,7 @@ static void omit_fault(struct sim_fault_options *fault, wg_time start) {
     fault->trigger = SIM_AT;
     fault->at = later(start, 0);
     fault->duration = start < 0 ? 0 : fault->duration;
+    fault->repeat_count = start < 0 ? 0 : fault->repeat_count;
 }
 
 static void pin_faults(struct sim_scenario *scenario, const struct wg_run_result *original,
@@ -98,6 +99,9 @@ static void pin_faults(struct sim_scenario *scenario, const struct wg_run_result
             fault->pin.opens_at = later(event - EVENT_SLACK, from);
             fault->pin.due_at = start + EVENT_SLACK;
             fault->pin.node = broker_hit(original, fault, start);
+        } else if (fault->trigger == SIM_AFTER_PREVIOUS && start >= from) {
+            fault->trigger = SIM_AT;
+            fault->at = start;
         }
     }
 }
@@ -106,8 +110,8 @@ static void pin_steps(struct sim_scenario *scenario, const struct wg_run_result 
                       wg_time from) {
     for (uint32_t i = 0; i < scenario->step_count; i++) {
         wg_time start = start_of_step(original, i);
-        if (scenario->steps[i].waits && start >= from) {
-            scenario->steps[i].waits = false;
+        if ((scenario->steps[i].waits || scenario->steps[i].follows) && start >= from) {
+            scenario->steps[i].waits = scenario->steps[i].follows = false;
             scenario->steps[i].at = start;
         }
     }
@@ -131,9 +135,14 @@ static void pin_nemesis(struct sim_scenario *scenario, const struct sim_without 
     }
 }
 
+/* A step that still follows it takes its place in the sequence. */
 static void omit_step(struct sim_scenario *scenario, uint32_t index) {
     struct sim_step_options *step = &scenario->steps[index];
     scenario->duration = later(scenario->duration, step->at);
+    if (index + 1 < scenario->step_count && step[1].follows && !step->follows) {
+        step[1].follows = false;
+        step[1].at = step->at + step[1].delay;
+    }
     memmove(step, step + 1, (--scenario->step_count - index) * sizeof *step);
 }
 

@@ -78,6 +78,7 @@ static void reject_action(struct fragment *f, const char *action) {
 
 /* Reads the mapping as the only entry of a list, with a placeholder for its time. */
 static void read_entry(struct fragment *f, sim_reader read_list) {
+    reject_key(f, "after");
     reject_key(f, "at");
     if (!is_valid(f)) {
         return;
@@ -116,7 +117,7 @@ static void check_fault(struct fragment *f, const struct sim_fault_row *row) {
 char *sim_fragment_fault(const struct sim_scenario *scenario, const char *yaml,
                          struct sim_fault_options *ret_fault) {
     struct fragment *f = open_fragment(scenario, "fault", yaml);
-    reject_key(f, "after");
+    reject_key(f, "repeat");
     read_entry(f, sim_read_faults);
     if (is_valid(f)) {
         *ret_fault = f->scenario.faults[0];
@@ -164,6 +165,7 @@ char *sim_fragment_condition(const struct sim_scenario *scenario, const char *ya
     struct fragment *f = open_fragment(scenario, "condition", yaml);
     *ret_condition = (struct sim_fault_options){.exporter = -1};
     reject_key(f, "since");
+    reject_key(f, "previous");
     take_limit(f, limit);
     for (size_t i = 0; is_valid(f) && i < sim_fault_keys.count; i++) {
         const struct sim_field *field = &sim_fault_keys.fields[i];

@@ -88,7 +88,7 @@ static wg_time planned_length(const struct sim_scenario *scenario) {
     }
     for (uint32_t i = 0; i < scenario->fault_count; i++) {
         const struct sim_fault_options *fault = &scenario->faults[i];
-        end = later(end, fault->at + fault->at_range + fault->delay + fault->duration);
+        end = later(end, sim_fault_planned_end(fault));
         if (fault->kind == SIM_FAULT_CLOCK_JUMP) {
             jump = later(jump, (wg_time)fault->params[0]);
         }

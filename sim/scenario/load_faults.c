@@ -5,6 +5,7 @@
 #include "sim/scenario/fault_synonyms.h"
 #include "sim/scenario/load_proxy.h"
 #include "sim/scenario/load_record_kind.h"
+#include "sim/scenario/load_sequences.h"
 #include "sim/scenario/load_services.h"
 #include "sim/scenario/loader.h"
 #include "sim/scenario/time_range.h"
@@ -49,11 +50,15 @@ static const char *const count_start_names[] = {"start", "recovery"};
 static const struct sim_words count_starts = {count_start_names, SIM_COUNT_OF(count_start_names)};
 static const struct sim_field after_rows[] = {
     {"event", sim_read_event, FAULT(event), 0, 0, false, NULL,
-     "The event to wait for. Either this key or `record` is required.", NULL, NULL, 0},
+     "The event to wait for. One of `event`, `record` and `previous` is required.", NULL, NULL, 0},
     {"record", sim_read_record_kind, FAULT(record), 0, 0, false, NULL,
      "Wait until a record with this value type and intent is committed, such as `JOB.COMPLETED`. "
      "For a rejection, write `COMMAND_REJECTION.JOB.COMPLETE`.",
      NULL, NULL, SIM_SHAPE_TEXT},
+    {"previous", sim_read_word, FAULT(milestone), 0, 0, false, &sim_milestone_words,
+     "Wait until the fault above this one has ended, or until the cluster has recovered from it "
+     "too (docs/reference/sequences.md). Only `delay` can be combined with this key.",
+     NULL, NULL, 0},
     {"partition", sim_read_count, FAULT(partition), 1, 1000, false, NULL,
      "Count only the events or records of this partition.", NULL, NULL, 0},
     {"exporter", sim_read_exporter, FAULT(exporter), 0, 0, false, NULL,
@@ -68,7 +73,7 @@ static const struct sim_field after_rows[] = {
     {"from", sim_read_duration, FAULT(counts_at), 0, NS(MONTH), false, NULL,
      "Count only the events from this time on.", "0s", NULL, 0},
     {"delay", sim_read_duration, FAULT(delay), 0, NS(MONTH), false, NULL,
-     "Delay between the event and the start of the fault.", "0s", NULL, 0},
+     "Delay between the end of the wait and the start of the fault.", "0s", NULL, 0},
 };
 static SIM_TABLE(after_keys, after_rows);
 
@@ -84,6 +89,17 @@ static void check_after_partition(struct sim_loader *loader, const struct sim_ya
     }
 }
 
+static void check_after_previous(struct sim_loader *loader, const struct sim_yaml_node *node) {
+    for (size_t i = 0; i < SIM_COUNT_OF(after_rows); i++) {
+        const char *key = after_rows[i].key;
+        const struct sim_yaml_node *value = sim_find_key(node, key);
+        if (value != NULL && strcmp(key, "previous") != 0 && strcmp(key, "delay") != 0) {
+            sim_load_error(loader, value, SIM_WG_CONFLICT,
+                           "`previous` and `%s` are mutually exclusive", key);
+        }
+    }
+}
+
 static void read_after(struct sim_loader *loader, const struct sim_yaml_node *node,
                        const struct sim_field *field, void *target) {
     (void)field;
@@ -93,11 +109,16 @@ static void read_after(struct sim_loader *loader, const struct sim_yaml_node *no
     if (!sim_load_fields(loader, node, after_rows, SIM_COUNT_OF(after_rows), fault)) {
         return;
     }
+    if (sim_find_key(node, "previous") != NULL) {
+        fault->trigger = SIM_AFTER_PREVIOUS;
+        check_after_previous(loader, node);
+        return;
+    }
     bool has_record = sim_find_key(node, "record") != NULL;
     if (has_record == (sim_find_key(node, "event") != NULL)) {
         sim_load_error(loader, node, has_record ? SIM_WG_CONFLICT : SIM_WG_MISSING,
                        has_record ? "`event` and `record` are mutually exclusive"
-                                  : "the key `event` or `record` is missing");
+                                  : "the key `event`, `record` or `previous` is missing");
         return;
     }
     fault->event = has_record ? SIM_TRIGGER_RECORD : fault->event;
@@ -111,15 +132,26 @@ static void read_after(struct sim_loader *loader, const struct sim_yaml_node *no
     }
 }
 
-static void check_trigger(struct sim_loader *loader, const struct sim_yaml_node *node) {
-    bool at = sim_find_key(node, "at") != NULL;
-    bool after = sim_find_key(node, "after") != NULL;
-    if (at == after) {
-        struct sim_diagnostic *entry = sim_load_error(
-            loader, node, SIM_WG_TRIGGER,
-            at ? "`at` and `after` are mutually exclusive" : "the key `at` or `after` is missing");
-        sim_diagnostic_help(entry, "`at: 30s` fires at a time, `after: { event: ..., nth: 3 }` "
-                                   "fires at an event");
+static const struct sim_field repeat_rows[] = {
+    {"count", sim_read_count, FAULT(repeat_count), 1, 1000, true, NULL,
+     "How often the fault begins, including the first time.", NULL, NULL, 0},
+    {"every", sim_read_duration, FAULT(repeat_every), NS(WG_MS), NS(MONTH), true, NULL,
+     "Time from one start to the next. It must be longer than `for`.", NULL, NULL, 0},
+};
+static SIM_TABLE(repeat_keys, repeat_rows);
+
+static void check_repeat(struct sim_loader *loader, const struct sim_yaml_node *node,
+                         const struct sim_fault_options *fault) {
+    const struct sim_yaml_node *repeat = sim_find_key(node, "repeat");
+    if (repeat == NULL || fault->repeat_every == 0) {
+        return;
+    }
+    if (fault->duration == 0 && !sim_fault_row(fault->kind)->is_momentary) {
+        sim_load_error(loader, repeat, SIM_WG_MISSING, "a fault that repeats needs `for`");
+    } else if (fault->repeat_every <= fault->duration) {
+        struct sim_diagnostic *entry = sim_load_error(loader, repeat, SIM_WG_CONFLICT,
+                                                      "`repeat.every` must be longer than `for`");
+        sim_diagnostic_help(entry, "it is the time from one start to the next");
     }
 }
 
@@ -255,7 +287,8 @@ static void read_between(struct sim_loader *loader, const struct sim_yaml_node *
 }
 
 static void check_target(struct sim_loader *loader, const struct sim_yaml_node *node,
-                         const struct sim_fault_row *row) {
+                         const struct sim_fault_options *fault) {
+    const struct sim_fault_row *row = sim_fault_row(fault->kind);
     bool target = sim_find_key(node, "target") != NULL;
     bool between = sim_find_key(node, "between") != NULL;
     bool exporter = sim_find_key(node, "exporter") != NULL;
@@ -276,7 +309,7 @@ static void check_target(struct sim_loader *loader, const struct sim_yaml_node *
                        row->name);
     }
     /* After an event, the broker where it happened is the target unless another one is named. */
-    bool after = sim_find_key(node, "after") != NULL;
+    bool after = fault->trigger == SIM_AFTER_EVENT;
     if (!target && !after && row->targets == SIM_TARGETS_BROKER) {
         struct sim_diagnostic *entry =
             sim_load_error(loader, node, SIM_WG_MISSING, "the key `target` is missing");
@@ -379,10 +412,14 @@ static const struct sim_field fault_rows[] = {
     {"at", sim_read_time_range, FAULT(at), 0, NS(MONTH), false, NULL,
      "Start time, counted from the end of warm-up. In a range, the seed chooses it.", NULL, NULL,
      SIM_SHAPE_TIME_RANGE},
-    {"after", read_after, 0, 0, 0, false, NULL, "Start after an event instead of at a fixed time.",
-     NULL, &after_keys, 0},
+    {"after", read_after, 0, 0, 0, false, NULL,
+     "Start after an event or the previous fault, instead of at a fixed time.", NULL, &after_keys,
+     0},
+    {"repeat", sim_read_mapping, 0, 0, 0, false, NULL,
+     "Inject the fault several times. A role in its target is resolved each time.", NULL,
+     &repeat_keys, 0},
     {"target", sim_read_target, 0, 0, 0, false, NULL,
-     "The affected broker. With `after`, defaults to the broker where the event occurred.", NULL,
+     "The affected broker. After an event, defaults to the broker where it occurred.", NULL,
      &sim_target_keys, SIM_SHAPE_TARGET},
     {"between", read_between, 0, 0, 0, false, NULL,
      "Two groups of brokers, as in [[0], [1, 2]]; a group may also contain `clients`, "
@@ -442,9 +479,10 @@ static void read_one_fault(struct sim_loader *loader, const struct sim_yaml_node
     size_t count = row == NULL ? SIM_COUNT_OF(fault_rows)
                                : add_params(row, fault, fields, SIM_COUNT_OF(fault_rows), words);
     sim_load_fields(loader, node, fields, count, fault);
-    check_trigger(loader, node);
+    sim_check_start(loader, node, "`after: { event: ..., nth: 3 }` fires at an event");
     if (row != NULL) {
-        check_target(loader, node, row);
+        check_target(loader, node, fault);
+        check_repeat(loader, node, fault);
         sim_check_service_fault(loader, node, fault->kind, fault->service);
         sim_check_proxy_fault(loader, node, fault);
         if (fault->times != 0 && !row->hits_operations) {
@@ -470,6 +508,9 @@ void sim_read_faults(struct sim_loader *loader, const struct sim_yaml_node *node
     struct sim_scenario *scenario = target;
     scenario->faults = sim_load_list(loader, node, sizeof *scenario->faults, FAULTS_MAX,
                                      read_one_fault, &scenario->fault_count);
+    if (loader->diagnostics->errors == 0) {
+        sim_link_faults(loader, node);
+    }
 }
 
 /* --- nemesis ---------------------------------------------------------------------------------- */

@@ -1,5 +1,6 @@
-/* `steps:` what an operator asks of the brokers at given times. */
+/* `steps:` what an operator asks of the brokers, and when. */
 #include "sim/scenario/extends.h"
+#include "sim/scenario/load_sequences.h"
 #include "sim/scenario/load_upgrades.h"
 #include "sim/scenario/loader.h"
 #include "sim/scenario/time_range.h"
@@ -28,10 +29,22 @@ static const struct sim_words sinks = {sinks_names, SIM_COUNT_OF(sinks_names)};
 
 static const struct sim_words versions = {wg_zeebe_version_names, WG_ZEEBE_VERSION_COUNT};
 
+static const struct sim_field after_rows[] = {
+    {"previous", sim_read_word, STEP(milestone), 0, 0, true, &sim_milestone_words,
+     "Wait until the step above this one has completed, or until the cluster has recovered from it "
+     "too (docs/reference/sequences.md).",
+     NULL, NULL, 0},
+    {"delay", sim_read_duration, STEP(delay), 0, NS(MONTH), false, NULL,
+     "Delay between the end of the wait and the start of the step.", "0s", NULL, 0},
+};
+static SIM_TABLE(after_keys, after_rows);
+
 static const struct sim_field rows[] = {
-    {"at", sim_read_time_range, STEP(at), 0, NS(MONTH), true, NULL,
+    {"at", sim_read_time_range, STEP(at), 0, NS(MONTH), false, NULL,
      "Time of the request, counted from the end of warm-up. In a range, the seed chooses it.", NULL,
      NULL, SIM_SHAPE_TIME_RANGE},
+    {"after", sim_read_mapping, 0, 0, 0, false, NULL,
+     "Start after the previous step, instead of at a fixed time.", NULL, &after_keys, 0},
     {"waitFor", sim_read_event, STEP(event), 0, 0, false, NULL,
      "Postpones the step until this event next occurs, but at most for 20 s or until the next step "
      "is due. Not for `request` and `upgrade`.",
@@ -256,6 +269,8 @@ static void read_one(struct sim_loader *loader, const struct sim_yaml_node *node
     if (!sim_load_fields(loader, node, rows, SIM_COUNT_OF(rows), step)) {
         return;
     }
+    step->follows = sim_find_key(node, "after") != NULL;
+    sim_check_start(loader, node, "`after: { previous: completed }` follows the step above");
     check_keys(loader, node, step);
     const struct sim_yaml_node *event = sim_find_key(node, "waitFor");
     step->waits = event != NULL;
@@ -292,6 +307,7 @@ void sim_read_steps(struct sim_loader *loader, const struct sim_yaml_node *node,
     scenario->steps = sim_load_list(loader, node, sizeof *scenario->steps, SIM_STEPS_MAX, read_one,
                                     &scenario->step_count);
     if (loader->diagnostics->errors == 0) {
+        sim_link_steps(loader, node);
         warn_of_unsimulated(loader, node);
         sim_load_upgrades(loader, node);
     }

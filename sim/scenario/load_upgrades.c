@@ -3,6 +3,7 @@
 #include "sim/scenario/load_upgrades.h"
 
 #include "sim/base/memory.h"
+#include "sim/scenario/load_sequences.h"
 #include "sim/scenario/load_program.h"
 #include "sim/world/spec/step_table.h"
 #include "sim/world/spec/upgrades.h"
@@ -154,6 +155,11 @@ static void load_upgrade(struct sim_loader *loader, const struct sim_yaml_node *
     if (before == SIM_UPGRADES_MAX) {
         sim_load_error(loader, node, SIM_WG_RANGE, "a scenario can have at most %u upgrades",
                        SIM_UPGRADES_MAX);
+    } else if (before > 0 && scenario->steps[sim_upgrade_step(scenario, before)].follows &&
+               !sim_step_follows(scenario, index, sim_upgrade_step(scenario, before))) {
+        sim_load_error(loader, node, SIM_WG_CONFLICT,
+                       "the previous upgrade has no fixed time, so this one must be in the same "
+                       "sequence");
     } else if (before > 0 && latest_time(scenario, before) > step->at) {
         sim_load_error(loader, node, SIM_WG_CONFLICT,
                        "upgrades must be listed in the order of their times%s",
@@ -182,7 +188,9 @@ static void check_available(struct sim_loader *loader, const struct sim_yaml_nod
         return;
     }
     uint32_t upgrades = sim_upgrade_count(scenario);
-    while (upgrades > 0 && latest_time(scenario, upgrades) >= step->at) {
+    uint32_t index = (uint32_t)(step - scenario->steps);
+    while (upgrades > 0 && latest_time(scenario, upgrades) >= step->at &&
+           !sim_step_follows(scenario, index, sim_upgrade_step(scenario, upgrades))) {
         upgrades--;
     }
     uint32_t version = sim_version_after(scenario, upgrades);

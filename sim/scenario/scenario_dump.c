@@ -469,12 +469,16 @@ static bool fault_key(struct sim_writer *writer, const struct sim_field *field,
                       const void *source) {
     const struct sim_fault_options *fault = source;
     const struct sim_fault_row *row = sim_fault_row(fault->kind);
-    if (writer->nested) { /* in `after` */
+    if (writer->nested && fault->trigger == SIM_AFTER_PREVIOUS) {
+        return !sim_is_listed("previous delay count every", field->key) ||
+               (is(field, "delay") && fault->delay == 0);
+    }
+    if (writer->nested) { /* in `after` or `repeat` */
         bool has_record = fault->event == SIM_TRIGGER_RECORD;
         if (is(field, "record") && has_record) {
             fputs(fault->record.name, sim_write_key(writer, field->key));
         }
-        return is(field, "record") || (is(field, "event") && has_record) ||
+        return is(field, "record") || is(field, "previous") || (is(field, "event") && has_record) ||
                (is(field, "exporter") && !sim_trigger_row(fault->event)->of_exporter) ||
                (is(field, "since") && fault->counts_from == SIM_FROM_START) ||
                (is(field, "from") && fault->counts_at == 0) ||
@@ -597,6 +601,9 @@ static void put_tolerate(struct sim_copy *copy, const struct sim_tolerate_option
 
 static bool step_key(struct sim_writer *writer, const struct sim_field *field, const void *source) {
     const struct sim_step_options *step = source;
+    if (is(field, step->follows ? "at" : "after") || (is(field, "delay") && step->delay == 0)) {
+        return true;
+    }
     if (is(field, "target") && step->exporter < 0 && step->action != SIM_STEP_EXPORTER_STATUS &&
         step->action < SIM_STEP_REQUEST && !sim_step_is_of_backups(step->action)) {
         put_target(writer, step->target_kind, step->target);
@@ -608,7 +615,7 @@ void sim_scenario_dump_step(const struct sim_scenario *scenario, uint32_t index,
     static const struct sim_step_options defaults;
     struct sim_copy copy = {.scenario = scenario};
     struct sim_writer writer =
-        entry_writer(&copy, scenario->steps[index].waits ? "waitFor" : NULL, out);
+        entry_writer(&copy, scenario->steps[index].waits ? "at after waitFor" : "at after", out);
     writer.special = step_key;
     fputs(index == 0 ? "steps:\n" : "", out);
     sim_write_fields(&writer, &sim_step_keys, &scenario->steps[index], &defaults);

@@ -12,6 +12,7 @@
 #include "sim/sinks/model/row_records.h"
 #include "sim/sinks/services/services.h"
 #include "waggle/base/hash.h"
+#include "sim/world/spec/load_end.h"
 
 #include <inttypes.h>
 
@@ -322,6 +323,14 @@ static void check_instances(const struct sim_queues *all) {
 
 /* --- retries that grow ------------------------------------------------------------------------ */
 
+static uint32_t count_outages(const struct sim_scenario *scenario) {
+    uint32_t count = 0;
+    for (uint32_t i = 0; i < scenario->fault_count; i++) {
+        count += sim_fault_starts(&scenario->faults[i]);
+    }
+    return count;
+}
+
 /* No attempt reaches a server that is down, so the copies have piled up in the exporter. */
 static void check_copies(const struct sim_queues *all) {
     const struct entry *at = all->entries, *end = at + all->count;
@@ -331,7 +340,7 @@ static void check_copies(const struct sim_queues *all) {
         for (; at < end && is_same_record(at, first); at++) {
             copies += at->content == first->content;
         }
-        if (copies > all->subject->scenario->fault_count + SPARE_COPIES) {
+        if (copies > count_outages(all->subject->scenario) + SPARE_COPIES) {
             struct text text = {0};
             text_format(&text,
                         "`%s` has %u copies of position %" PRId64 " of partition %" PRId64

@@ -164,7 +164,10 @@ class Guides(Installed):
         self.assertGreater(peak, 40 << 20)
 
     def test_backups(self):
-        self.follow("docs/guides/backups.md", 9)
+        self.follow("docs/guides/backups.md", 10)
+
+    def test_sequences(self):
+        self.follow("docs/reference/sequences.md", 1)
 
 
 class LibFuzzer(Installed):

@@ -220,6 +220,11 @@ static bool fault_has_key(const struct sim_fault_row *row, const char *key) {
     return strcmp(key, "exporter") != 0 || row->targets == SIM_TARGETS_EXPORTER;
 }
 
+static json_t *with_one_start(json_t *entry) {
+    set(entry, "oneOf", json_pack("[{s:[s]}, {s:[s]}]", "required", "at", "required", "after"));
+    return entry;
+}
+
 static json_t *fault_variant(const struct sim_fault_row *row) {
     json_t *variant = empty_mapping();
     for (size_t i = 0; i < sim_fault_keys.count; i++) {
@@ -235,10 +240,10 @@ static json_t *fault_variant(const struct sim_fault_row *row) {
     }
     fix_word(variant, "fault", row->name);
     set(variant, "description", json_string(row->effect));
-    set(variant, "oneOf", json_pack("[{s:[s]}, {s:[s]}]", "required", "at", "required", "after"));
     set(json_object_get(json_object_get(variant, "properties"), "after"), "oneOf",
-        json_pack("[{s:[s]}, {s:[s]}]", "required", "event", "required", "record"));
-    return variant;
+        json_pack("[{s:[s]}, {s:[s]}, {s:[s]}]", "required", "event", "required", "record",
+                  "required", "previous"));
+    return with_one_start(variant);
 }
 
 static json_t *faults(void) {
@@ -378,7 +383,8 @@ static json_t *any_moment(const struct sim_field *field) {
 static json_t *value_by_shape(const struct sim_field *field) {
     switch (field->shape) {
     case SIM_SHAPE_LIST:
-        return list_of(mapping_of(field->table));
+        return list_of(field->table == &sim_step_keys ? with_one_start(mapping_of(field->table))
+                                                      : mapping_of(field->table));
     case SIM_SHAPE_VERSION:
         return sim_must(json_pack("{s:s}", "const", SIM_SCENARIO_API));
     case SIM_SHAPE_ARGS:

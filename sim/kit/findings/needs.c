@@ -37,7 +37,7 @@ static struct wg_phrase describe_fault(const struct sim_fault_options *fault, bo
                       fault->nth);
         bool follows_another = !is_first && fault->counts_from == SIM_FROM_RECOVERY;
         wg_phrase_add(&item, "%s", follows_another ? " since the recovery" : "");
-    } else if (with_details) {
+    } else if (with_details && fault->trigger == SIM_AT) {
         add_time(&item, "at", fault->at);
     }
     if (with_details && fault->duration > 0) {

@@ -15,6 +15,9 @@ const char *sim_fault_why_no_early_end(const struct sim_cluster *c, uint32_t ent
     if (row->is_momentary) {
         return "this fault has no duration";
     }
+    if (c->scenario->faults[entry - 1].repeat_count > 1) {
+        return "a fault that repeats cannot end on demand";
+    }
     for (uint32_t i = 0; row->uses_end && i < c->faults->active_count; i++) {
         const struct sim_fault_action *action = &c->faults->active[i];
         if (action->entry == entry && action->node != WG_NODE_NONE &&

@@ -1,9 +1,9 @@
 /* The fault plan: timing and books. Rules:
  *
  * 1. A fault of the scenario begins at its time, or at the nth event it waits for at or after
- *    t = 0, or so long after that event, once. It is always done, whatever it costs; only a target
- *    that names nobody stops it, and then the run fails (ports->selector_failed). With a
- *    `budget: keep` of its own, rule 4 holds for it.
+ *    t = 0, or so long after that event or its release, and then as often as `repeat` says. It is
+ *    always done, whatever it costs; only a target that names nobody stops it, and then the run
+ *    fails (ports->selector_failed). With a `budget: keep` of its own, rule 4 holds for it.
  * 2. A fault on several brokers becomes one action per broker; a network or exporter fault is one
  *    action. It ends after its duration, or with heal_all when it has none. With `untilHit`, it
  *    then continues by the second while ports->awaits_hit says so.
@@ -30,6 +30,7 @@
 #include "sim/base/memory.h"
 #include "sim/run/faults/plan_internal.h"
 #include "sim/world/kernel/assert.h"
+#include "sim/world/spec/load_end.h"
 #include "sim/world/spec/trigger_table.h"
 
 #include <stdlib.h>
@@ -236,17 +237,32 @@ bool fault_begin(struct sim_fault_plan *plan, const struct sim_fault_options *fa
 
 /* --- when ------------------------------------------------------------------------------------- */
 
+bool fault_has_starts_left(const struct sim_fault_plan *plan, uint32_t i) {
+    return plan->faults[i].starts < sim_fault_starts(fault_at(plan, i));
+}
+
 static void fire(struct sim_fault_plan *plan, uint32_t i, struct fault_moment moment) {
-    plan->faults[i].fired = true;
+    struct fault_state *state = &plan->faults[i];
+    state->starts++;
+    state->due = moment.now + fault_at(plan, i)->repeat_every;
     if (is_waiting(plan, i)) { /* it is pinned, and its event has not come */
-        plan->faults[i].triggered = true;
-        moment.event_node = fault_at(plan, i)->pin.node;
+        state->triggered = true;
+        state->event_node = moment.event_node = fault_at(plan, i)->pin.node;
         note_waiting(plan);
     }
     if (!fault_at(plan, i)->is_omitted &&
         !fault_begin(plan, fault_at(plan, i), &plan->faults[i].stream, moment)) {
         plan->ports->selector_failed(plan->ports->ctx, fault_at(plan, i)->line, moment.now);
     }
+    if (fault_has_starts_left(plan, i)) {
+        plan->ports->set_timer(plan->ports->ctx, i, plan->faults[i].due);
+    }
+}
+
+/* The timer of a pinned fault remains when its event comes first. */
+static bool is_due(const struct sim_fault_plan *plan, uint32_t i, wg_time now) {
+    return plan->faults[i].starts == 0 ||
+           (fault_has_starts_left(plan, i) && now >= plan->faults[i].due);
 }
 
 /* The event has come that fault `i` waited for. */
@@ -261,6 +277,21 @@ static void set_off(struct sim_fault_plan *plan, uint32_t i, struct fault_moment
     } else {
         plan->ports->set_timer(plan->ports->ctx, i, state->due);
     }
+}
+
+void sim_fault_plan_release(struct sim_fault_plan *plan, uint32_t index, wg_time now) {
+    SIM_ASSERT(sim_fault_plan_is_held(plan, index));
+    plan->faults[index].triggered = true;
+    plan->faults[index].due = now + fault_at(plan, index)->delay;
+    plan->ports->set_timer(plan->ports->ctx, index, plan->faults[index].due);
+}
+
+bool sim_fault_plan_is_held(const struct sim_fault_plan *plan, uint32_t index) {
+    return fault_at(plan, index)->trigger == SIM_AFTER_PREVIOUS && !plan->faults[index].triggered;
+}
+
+bool sim_fault_plan_has_completed(const struct sim_fault_plan *plan, uint32_t index) {
+    return !fault_has_starts_left(plan, index) && plan->faults[index].span.active == 0;
 }
 
 void sim_fault_plan_on_start(struct sim_fault_plan *plan, wg_time t0) {
@@ -298,7 +329,7 @@ void sim_fault_plan_on_timer(struct sim_fault_plan *plan, uint32_t id, wg_time n
         return;
     } else if (id == nemesis) {
         nemesis_tick(plan, now);
-    } else if (!plan->faults[id].fired) {
+    } else if (is_due(plan, id, now)) {
         fire(plan, id, (struct fault_moment){now, plan->faults[id].event_node});
     }
 }
@@ -369,9 +400,10 @@ static wg_time last_planned(const struct sim_fault_plan *plan, bool counts_ends)
     for (uint32_t i = 0; i < plan->scenario->fault_count; i++) {
         const struct sim_fault_options *fault = fault_at(plan, i);
         const struct fault_state *state = &plan->faults[i];
-        bool is_delayed = state->triggered && !state->fired;
-        wg_time begin = is_delayed ? state->due : plan->t0 + fault->at;
-        wg_time last = begin + (counts_ends ? fault->duration : 0);
+        bool is_delayed = state->triggered && fault_has_starts_left(plan, i);
+        wg_time first =
+            is_delayed ? state->due - state->starts * fault->repeat_every : plan->t0 + fault->at;
+        wg_time last = first + sim_fault_length(fault) - (counts_ends ? 0 : fault->duration);
         if ((is_delayed || fault->trigger == SIM_AT) && last > until) {
             until = last;
         }

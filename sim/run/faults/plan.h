@@ -92,6 +92,12 @@ void sim_fault_plan_heal_brokers(struct sim_fault_plan *plan, struct sim_node_se
 /* Ends all that is active and lets nothing begin any more. */
 void sim_fault_plan_heal_all(struct sim_fault_plan *plan, wg_time now);
 
+/* For faults that follow the one above them; `index` is that in the scenario. A released fault
+ * begins after its delay. One has completed when all of its repetitions have ended. */
+void sim_fault_plan_release(struct sim_fault_plan *plan, uint32_t index, wg_time now);
+bool sim_fault_plan_is_held(const struct sim_fault_plan *plan, uint32_t index);
+bool sim_fault_plan_has_completed(const struct sim_fault_plan *plan, uint32_t index);
+
 /* Chaos may not end before this: the last end of timed faults, of active ones, of the nemesis. */
 wg_time sim_fault_plan_busy_until(const struct sim_fault_plan *plan);
 /* The same for the last start of a fault. */

@@ -14,10 +14,10 @@ struct fault_state {
     struct sim_stream stream; /* draws of its selector */
     uint32_t seen;            /* events that match its trigger */
     bool has_recovered;       /* SIM_FROM_RECOVERY: its events are counted */
-    bool triggered;           /* its event has come; it begins `delay` later */
+    bool triggered;           /* its event has come, or it is released; it begins `delay` later */
     wg_node_id event_node;    /* where, WG_NODE_NONE = no event */
-    wg_time due;              /* when it begins, once triggered */
-    bool fired;
+    wg_time due;              /* when it begins next, once triggered or begun */
+    uint32_t starts;          /* how often it has begun, or would have */
     struct sim_fault_span span;
 };
 
@@ -58,6 +58,8 @@ struct fault_moment {
 /* Begins `fault` now on what it selects; false when that is nothing. `line` 0 = the nemesis. */
 bool fault_begin(struct sim_fault_plan *plan, const struct sim_fault_options *fault,
                  struct sim_stream *stream, struct fault_moment moment);
+/* Whether fault `i` of the scenario has yet to begin, for the first time or again. */
+bool fault_has_starts_left(const struct sim_fault_plan *plan, uint32_t i);
 
 /* --- recovery.c --- */
 void recovery_init(struct sim_fault_plan *plan);

@@ -3,6 +3,7 @@
 #include "sim/judges/gauges.h"
 #include "sim/run/cluster/cluster.h"
 #include "sim/run/faults/active.h"
+#include "sim/world/spec/load_end.h"
 
 static void set_timer(void *ctx, uint32_t id, wg_time at) {
     sim_cluster_push(ctx, at, SIM_ITEM_FAULT_TIMER, id, 0, NULL);
@@ -93,7 +94,8 @@ static bool may_wipe_all_replicas(const struct sim_scenario *scenario) {
     for (uint32_t i = 0; i < scenario->fault_count; i++) {
         const struct sim_fault_options *fault = &scenario->faults[i];
         if (fault->kind == wipe && (fault->keeps_budget == 0 || scenario->budget_exceed)) {
-            brokers += fault->target_kind == SIM_TARGET_ALL ? scenario->cluster.brokers : 1;
+            brokers += fault->target_kind == SIM_TARGET_ALL ? scenario->cluster.brokers
+                                                            : sim_fault_starts(fault);
         }
     }
     return brokers >= (scenario->cluster.can_change ? 1 : scenario->cluster.replication_factor) ||

@@ -24,7 +24,7 @@ void recovery_note_end(struct sim_fault_plan *plan) {
 static bool is_calm_before(const struct sim_fault_plan *plan, uint32_t fault) {
     bool is_calm = plan->active_count == 0;
     for (uint32_t i = 0; i < fault && is_calm; i++) {
-        is_calm = plan->faults[i].fired;
+        is_calm = !fault_has_starts_left(plan, i);
     }
     return is_calm;
 }

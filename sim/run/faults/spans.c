@@ -134,6 +134,7 @@ void sim_fault_span_begin(struct sim_cluster *c, const struct sim_fault_action *
         }
     }
     span->active += !is_momentary;
+    span->until = is_momentary ? c->now : span->until;
     span->had_target |= is_in_use(c, action->node);
     span->deliveries_before = names_exporters(action) ? work_of_exporters(c, action).deliveries : 0;
     note_sharing(c, action);

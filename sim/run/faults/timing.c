@@ -61,7 +61,7 @@ static struct sim_timed_entry entry_at(const struct sim_scenario *scenario, uint
     if (index >= scenario->fault_count) {
         const struct sim_step_options *step = &scenario->steps[index - scenario->fault_count];
         return (struct sim_timed_entry){sim_step_name(step->action), step->at, step->at_range,
-                                        false};
+                                        step->follows};
     }
     const struct sim_fault_options *fault = &scenario->faults[index];
     return (struct sim_timed_entry){sim_fault_row(fault->kind)->name, fault->at, fault->at_range,
@@ -137,7 +137,8 @@ void sim_fix_moments(struct sim_scenario *scenario, uint64_t seed) {
     scenario->any_moment = 0;
     for (uint32_t i = 0; i < scenario->fault_count; i++) {
         struct sim_fault_options *fault = &scenario->faults[i];
-        fault->at += fault->trigger == SIM_AT ? delay + choose(&chooser, fault->at_range) : 0;
+        fault->at +=
+            fault->trigger != SIM_AFTER_EVENT ? delay + choose(&chooser, fault->at_range) : 0;
         fault->at_range = 0;
     }
     for (uint32_t i = 0; i < scenario->step_count; i++) {

@@ -117,6 +117,18 @@ static void keep(struct sim_cluster *c, const struct call *call, wg_time at, uin
     sim_outside_answered(c, call->step, status, body);
 }
 
+bool sim_api_has_responded(const struct sim_cluster *c, uint32_t step) {
+    const struct sim_api *m = c->operator->api;
+    bool has_response = false, is_waiting = false;
+    for (uint32_t i = 0; i < m->answer_count; i++) {
+        has_response |= m->answers[i].step == step + 1;
+    }
+    for (uint32_t i = 0; i < m->count; i++) {
+        is_waiting |= m->calls[i].step == step;
+    }
+    return has_response && !is_waiting;
+}
+
 void sim_api_keep(struct sim_cluster *c, uint32_t step, const char *request, wg_time asked,
                   uint32_t status, const char *body) {
     struct call call = {.step = step, .broker = WG_NODE_NONE, .asked = asked};

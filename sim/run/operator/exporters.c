@@ -300,6 +300,15 @@ bool sim_exporter_change_is_pending(const struct sim_cluster *c) {
     return c->operator->changes->count > 0 || is_busy(c);
 }
 
+bool sim_exporter_changes_have_step(const struct sim_cluster *c, uint32_t step) {
+    const struct sim_exporter_changes *o = c->operator->changes;
+    bool found = false;
+    for (uint32_t i = 0; i < o->count; i++) {
+        found |= o->changes[i].step == step;
+    }
+    return found;
+}
+
 bool sim_operator_waits(const struct sim_cluster *c, char *text, size_t size) {
     const struct sim_exporter_changes *o = c->operator->changes;
     if (sim_is_purging(c)) {

@@ -227,9 +227,27 @@ void sim_operator_request_is_over(struct sim_cluster *c, uint32_t index) {
     sim_scaling_replied(c, index, WG_CLOSED);
 }
 
+void sim_step_release(struct sim_cluster *c, uint32_t step) {
+    wg_time at = c->now + c->scenario->steps[step].delay;
+    sim_step_note_due(c, step, at - c->t0);
+    if (c->scenario->steps[step].action == SIM_STEP_REQUEST) {
+        sim_outside_look_again(c);
+    } else {
+        sim_cluster_push(c, at, SIM_ITEM_STEP, step, 0, NULL);
+    }
+}
+
+bool sim_step_has_completed(const struct sim_cluster *c, uint32_t step) {
+    bool has_started =
+        sim_step_due_at(c, step) < c->now - c->t0 && step != c->operator->waiting_step;
+    return has_started && !sim_step_is_pending(c, step) &&
+           !sim_exporter_changes_have_step(c, step) &&
+           (sim_api_has_responded(c, step) || sim_step_has_ended_without_response(c, step));
+}
+
 void sim_operator_start(struct sim_cluster *c) {
     for (uint32_t i = 0; i < c->scenario->step_count; i++) {
-        if (c->scenario->steps[i].action != SIM_STEP_REQUEST) {
+        if (c->scenario->steps[i].action != SIM_STEP_REQUEST && !c->scenario->steps[i].follows) {
             sim_cluster_push(c, c->t0 + c->scenario->steps[i].at, SIM_ITEM_STEP, i, 0, NULL);
         }
     }

@@ -34,6 +34,8 @@ void sim_operator_repair(struct sim_cluster *c);
 bool sim_operator_waits(const struct sim_cluster *c, char *text, size_t size);
 /* Whether a purge waits for a backup that is slow but advances. */
 bool sim_purge_waits_for_upload(const struct sim_cluster *c);
+/* Whether it is ready and its logs have caught up, so that the next broker may stop. */
+bool sim_broker_is_back(const struct sim_cluster *c, const struct sim_broker *broker);
 /* How many brokers have completed an upgrade, summed over all upgrades. */
 uint32_t sim_operator_upgraded(const struct sim_cluster *c);
 
@@ -42,6 +44,15 @@ void sim_operator_step(struct sim_cluster *c, uint32_t index);
 void sim_operator_request_is_over(struct sim_cluster *c, uint32_t index);
 void sim_operator_repeat_requests(struct sim_cluster *c);
 void sim_operator_look_at_change(struct sim_cluster *c);
+
+/* When a step is due, in the scenario's time. One that follows the step above it is held, with
+ * WG_TIME_NEVER, until it is released; it then starts after its delay. */
+wg_time sim_step_due_at(const struct sim_cluster *c, uint32_t step);
+/* The latest of these times among the steps that are not held; -1 if there is none. */
+wg_time sim_steps_last_due(const struct sim_cluster *c);
+void sim_step_release(struct sim_cluster *c, uint32_t step);
+/* Whether it has all of its responses, even errors, and what they began is complete. */
+bool sim_step_has_completed(const struct sim_cluster *c, uint32_t step);
 
 /* A step with `waitFor`. At most one waits at a time, so that steps keep their order. */
 bool sim_operator_has_waiting_step(const struct sim_cluster *c);

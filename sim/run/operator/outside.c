@@ -34,9 +34,9 @@ struct sim_outside *sim_outside_new(const struct sim_cluster *c) {
 void sim_outside_free(struct sim_outside *outside) { free(outside); }
 
 /* Whether step `a` comes before step `b`: by time, then as they are listed. */
-static bool is_before(const struct sim_scenario *scenario, uint32_t a, uint32_t b) {
-    wg_time at = scenario->steps[a].at;
-    wg_time other = scenario->steps[b].at;
+static bool is_before(const struct sim_cluster *c, uint32_t a, uint32_t b) {
+    wg_time at = sim_step_due_at(c, a);
+    wg_time other = sim_step_due_at(c, b);
     return at != other ? at < other : a < b;
 }
 
@@ -47,8 +47,9 @@ static uint32_t find_next(const struct sim_cluster *c) {
     uint32_t next = NO_STEP;
     for (uint32_t i = 0; i < scenario->step_count; i++) {
         bool waits = scenario->steps[i].action == SIM_STEP_REQUEST &&
-                     (last == NO_STEP || is_before(scenario, last, i));
-        next = waits && (next == NO_STEP || is_before(scenario, i, next)) ? i : next;
+                     sim_step_due_at(c, i) != WG_TIME_NEVER &&
+                     (last == NO_STEP || is_before(c, last, i));
+        next = waits && (next == NO_STEP || is_before(c, i, next)) ? i : next;
     }
     return next;
 }
@@ -62,6 +63,12 @@ void sim_outside_open(struct sim_cluster *c) {
     }
 }
 
+void sim_outside_look_again(struct sim_cluster *c) {
+    struct sim_outside *outside = c->operator->outside;
+    outside->step = outside->open ? outside->step : find_next(c);
+    c->visited = true;
+}
+
 void sim_outside_close(struct sim_cluster *c) { c->visited = false; }
 
 /* When the next request is let in; WG_TIME_NEVER if there is none, or one is open. */
@@ -70,7 +77,7 @@ static wg_time next_request_at(const struct sim_cluster *c) {
     if (outside->open || outside->step == NO_STEP) {
         return WG_TIME_NEVER;
     }
-    wg_time at = c->t0 + c->scenario->steps[outside->step].at;
+    wg_time at = c->t0 + sim_step_due_at(c, outside->step);
     return at < c->now ? c->now : at;
 }
 

@@ -86,6 +86,8 @@ void sim_step_request_of_replica(struct sim_cluster *c, uint32_t step, wg_node_i
                                  wg_partition_id partition);
 /* A replica has responded; `request` is its number. */
 void sim_steps_replied(struct sim_cluster *c, uint64_t request, uint32_t status);
+/* Whether it has failed without a response, or all replicas that it asked directly have replied. */
+bool sim_step_has_ended_without_response(const struct sim_cluster *c, uint32_t step);
 /* Its `waitFor` is over. */
 void sim_step_note_trigger(struct sim_cluster *c, uint32_t step);
 /* It has started that backup. Whether that completed is checked before any backup is deleted. */
@@ -103,6 +105,10 @@ void sim_step_note_start(struct sim_cluster *c, uint32_t step);
 void sim_step_awaits_change(struct sim_cluster *c, uint32_t step, bool moves_leaders);
 void sim_step_awaits_backup(struct sim_cluster *c, uint32_t step, int64_t id);
 void sim_step_note_end(struct sim_cluster *c, uint32_t step);
+/* It is no longer held, and is due at that time of the scenario. */
+void sim_step_note_due(struct sim_cluster *c, uint32_t step, wg_time at);
+/* Whether a backup or change that it began is not complete. */
+bool sim_step_is_pending(const struct sim_cluster *c, uint32_t step);
 void sim_step_times_tick(struct sim_cluster *c);
 /* The result must have its responses and its issues of steps. */
 void sim_step_times_fill(struct sim_cluster *c, struct wg_run_result *result);
@@ -134,7 +140,9 @@ bool sim_exporter_changes_request(struct sim_cluster *c, uint32_t kind, int32_t 
                                   int32_t source, uint32_t step);
 /* Whether the coordinator's current process has such a request, and has not responded yet. */
 bool sim_exporter_change_awaits_response(const struct sim_cluster *c);
-/* Whether a change is waiting or in progress. */
+/* Whether that step's change is waiting or in progress. */
+bool sim_exporter_changes_have_step(const struct sim_cluster *c, uint32_t step);
+/* Whether any change is. */
 bool sim_exporter_change_is_pending(const struct sim_cluster *c);
 /* Whether the broker that runs was started with another configuration than the present one. */
 bool sim_exporter_changes_miss(const struct sim_cluster *c, const struct sim_broker *broker);
@@ -148,6 +156,8 @@ void sim_api_call(struct sim_cluster *c, uint32_t step, wg_node_id only);
 /* The gateway has answered a call of that step that is not one of this file's. */
 void sim_api_keep(struct sim_cluster *c, uint32_t step, const char *request, wg_time asked,
                   uint32_t status, const char *body);
+/* Whether that step has a response, and waits for no other. */
+bool sim_api_has_responded(const struct sim_cluster *c, uint32_t step);
 /* A replica has answered; `request` is its number. */
 void sim_api_replied(struct sim_cluster *c, uint64_t request, uint32_t status);
 /* The coordinator is asked for the change of that step, once more or for the first time. */
@@ -202,8 +212,6 @@ json_t *sim_backup_scheduled_json(const struct sim_cluster *c, int64_t id);
 /* --- upgrade.c: rolling upgrades -------------------------------------------------------------- */
 /* The time of the next `upgrade` step has come. */
 void sim_upgrade_call(struct sim_cluster *c);
-/* Whether it is ready and its logs have caught up, so that the next broker may stop. */
-bool sim_broker_is_back(const struct sim_cluster *c, const struct sim_broker *broker);
 /* Like sim_operator_waits. */
 bool sim_upgrade_waits(const struct sim_cluster *c, char *text, size_t size);
 /* How long a broker may take to stop before it is killed; Kubernetes' default. */
@@ -223,6 +231,8 @@ void sim_outside_free(struct sim_outside *outside);
 /* Chaos begins or ends. */
 void sim_outside_open(struct sim_cluster *c);
 void sim_outside_close(struct sim_cluster *c);
+/* A request that was held has become due. */
+void sim_outside_look_again(struct sim_cluster *c);
 /* Some step has its answer. */
 void sim_outside_answered(struct sim_cluster *c, uint32_t step, uint32_t status, const char *body);
 

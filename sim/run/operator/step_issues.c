@@ -71,6 +71,12 @@ void sim_steps_replied(struct sim_cluster *c, uint64_t request, uint32_t status)
     }
 }
 
+bool sim_step_has_ended_without_response(const struct sim_cluster *c, uint32_t step) {
+    const struct progress *own = progress_of(c, step);
+    return own->replies >= own->requests &&
+           (own->failure != NULL || !sim_step_has_answer(&c->scenario->steps[step]));
+}
+
 void sim_step_note_trigger(struct sim_cluster *c, uint32_t step) {
     progress_of(c, step)->triggered_at = c->now - c->t0;
 }
@@ -147,13 +153,14 @@ static bool is_expected(const struct sim_scenario *scenario, const struct wg_res
 }
 
 /* An upgrade or a restore takes long by itself, so only a late start counts. */
-static wg_time response_delay(const struct sim_step_options *step, const struct progress *own) {
+static wg_time response_delay(const struct sim_step_options *step, const struct progress *own,
+                              wg_time due) {
     if (own->last == NULL) {
         return 0;
     }
     bool is_long = step->action == SIM_STEP_UPGRADE || step->action == SIM_STEP_RESTORE_BACKUP;
     return (is_long ? own->last->asked_ns : own->last->at_ns) -
-           (own->triggered_at > step->at ? own->triggered_at : step->at);
+           (own->triggered_at > due ? own->triggered_at : due);
 }
 
 static struct wg_phrase describe_offset(const struct sim_step_options *step,
@@ -199,7 +206,7 @@ static struct wg_phrase assess(const struct sim_cluster *c, const struct sim_ste
     if (own->last == NULL && sim_step_has_answer(step) && c->phase == SIM_PHASE_END) {
         return wg_phrase("it had not finished when the run ended");
     }
-    wg_time late = response_delay(step, own);
+    wg_time late = response_delay(step, own, issue->at_ns);
     issue->delay_ns = late + own->waited;
     if (llabs(own->offset) >= NOTABLE_OFFSET) {
         issue->outcome = WG_STEP_APPROXIMATED;
@@ -223,7 +230,10 @@ void sim_step_issues_fill(struct sim_cluster *c, struct wg_run_result *result) {
     }
     for (uint32_t i = 0; i < c->scenario->step_count; i++) {
         const struct sim_step_options *step = &c->scenario->steps[i];
-        struct wg_step_issue issue = {.step = i + 1, .at_ns = step->at};
+        struct wg_step_issue issue = {.step = i + 1, .at_ns = sim_step_due_at(c, i)};
+        if (issue.at_ns == WG_TIME_NEVER) {
+            continue; /* its sequence has stalled, which is a violation */
+        }
         struct wg_phrase reason = assess(c, step, progress_of(c, i), &issue);
         if (reason.text[0] == '\0') {
             continue;

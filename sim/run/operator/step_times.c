@@ -14,8 +14,9 @@ constexpr uint32_t FEWEST_REDUNDANT_REPLICAS = 3; /* that keep a majority withou
 
 /* Times are those of the scenario. */
 struct step_time {
-    wg_time started, ended; /* 0 = at its `at`; with its response */
-    bool is_pending, moves_leaders;
+    wg_time started, ended; /* 0 = when it was due; with its response */
+    wg_time due;            /* once it is released */
+    bool is_released, is_pending, moves_leaders;
     int64_t backup; /* that is pending, or 0 */
     bool has_leaders;
     uint16_t leaders[WG_STEP_BROKERS_MAX];
@@ -33,8 +34,33 @@ static struct step_time *time_of(const struct sim_cluster *c, uint32_t step) {
 
 static wg_time later(wg_time a, wg_time b) { return a > b ? a : b; }
 
+wg_time sim_step_due_at(const struct sim_cluster *c, uint32_t step) {
+    if (!c->scenario->steps[step].follows) {
+        return c->scenario->steps[step].at;
+    }
+    return time_of(c, step)->is_released ? time_of(c, step)->due : WG_TIME_NEVER;
+}
+
+wg_time sim_steps_last_due(const struct sim_cluster *c) {
+    wg_time last = -1;
+    for (uint32_t step = 0; step < c->scenario->step_count; step++) {
+        wg_time due = sim_step_due_at(c, step);
+        last = due == WG_TIME_NEVER ? last : later(last, due);
+    }
+    return last;
+}
+
+void sim_step_note_due(struct sim_cluster *c, uint32_t step, wg_time at) {
+    time_of(c, step)->is_released = true;
+    time_of(c, step)->due = at;
+}
+
+bool sim_step_is_pending(const struct sim_cluster *c, uint32_t step) {
+    return time_of(c, step)->is_pending;
+}
+
 static wg_time start_of(const struct sim_cluster *c, uint32_t step) {
-    return later(c->scenario->steps[step].at, time_of(c, step)->started);
+    return later(sim_step_due_at(c, step), time_of(c, step)->started);
 }
 
 void sim_step_note_start(struct sim_cluster *c, uint32_t step) {
@@ -174,7 +200,8 @@ void sim_step_times_fill(struct sim_cluster *c, struct wg_run_result *result) {
     result->step_times = sim_must_alloc((count + 1) * sizeof *result->step_times);
     for (uint32_t step = 0; step < count; step++) {
         uint32_t response = last_responses[step];
-        if (!has_failed(result, step) || time_of(c, step)->is_pending) {
+        bool has_started = sim_step_due_at(c, step) != WG_TIME_NEVER;
+        if (has_started && (!has_failed(result, step) || time_of(c, step)->is_pending)) {
             result->step_times[result->step_time_count++] =
                 measured(c, result, step, response == 0 ? NULL : &result->answers[response - 1]);
         }

@@ -215,6 +215,7 @@ bool capacity_stays_paused(const struct sim_scenario *scenario) {
                    step->action == SIM_STEP_PREPARE_UPGRADE ||
                    is_request_to(step, "/exporting/pause", "pauseExporting")) {
             paused_at = step->at > paused_at ? step->at : paused_at;
+            resumed_at = step->follows && step->at == resumed_at ? -1 : resumed_at;
         }
     }
     return paused_at > resumed_at;

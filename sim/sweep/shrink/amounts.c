@@ -119,6 +119,10 @@ void shrink_fault_amounts(struct shrink_search *search) {
     SHRINK_EACH(fault, shrink_part(search, "faults")) {
         lower(search, shrink_child(fault, "for"), is_damage(fault) ? DAMAGE_LASTS : 0);
         lower(search, shrink_child(shrink_child(fault, "after"), "nth"), 0);
+        shrink_strike(search, shrink_child(fault, "repeat"));
+        shrink_decide(search);
+        struct shrink_node *repeat = shrink_child(fault, "repeat");
+        lower(search, shrink_is_there(repeat) ? shrink_child(repeat, "count") : NULL, 2);
         SHRINK_EACH(value, fault) {
             round_down(search, value);
         }
@@ -192,6 +196,10 @@ static wg_time next_beginning(const struct shrink_search *search, wg_time from) 
 
 /* The wait before each fault and step: all of it, whole snapshot periods, or half. */
 void shrink_waits(struct shrink_search *search) {
+    SHRINK_EACH(step, shrink_part(search, "steps")) {
+        shrink_strike(search, shrink_child(shrink_child(step, "after"), "delay"));
+        shrink_decide(search);
+    }
     wg_time from = WG_SECOND;
     for (wg_time at; !search->stopped && (at = next_beginning(search, from)) != WG_TIME_NEVER;) {
         wg_time period = search->scenario->cluster.snapshot_period;

@@ -64,6 +64,24 @@ static void copy(const struct sim_yaml_node *from, struct shrink_node *to) {
     }
 }
 
+/* An entry of a sequence gets an `at` that is struck out, in case it becomes the first. */
+static void add_spare_times(struct shrink_node *list) {
+    SHRINK_EACH(entry, list) {
+        if (shrink_child(shrink_child(entry, "after"), "previous") == NULL) {
+            continue;
+        }
+        size_t size = sizeof *entry->children;
+        entry->children = sim_must_realloc(entry->children, (entry->child_count + 1) * size);
+        memmove(entry->children + 1, entry->children, entry->child_count++ * size);
+        entry->children[0] = (struct shrink_node){.kind = SIM_YAML_SCALAR,
+                                                  .key = sim_must_copy("at"),
+                                                  .text = sim_must_copy("0s"),
+                                                  .is_quantity = true,
+                                                  .quantity = {SHRINK_TIME, 0},
+                                                  .struck = true};
+    }
+}
+
 bool shrink_document_of(const struct sim_scenario *scenario, struct shrink_node *ret_root) {
     struct sim_diagnostics diagnostics = {.source = shrink_dump(scenario)};
     struct sim_yaml_tree tree;
@@ -72,6 +90,8 @@ bool shrink_document_of(const struct sim_scenario *scenario, struct shrink_node 
     bool good = sim_yaml_parse(&diagnostics, &tree);
     if (good) {
         copy(tree.root, ret_root);
+        add_spare_times(shrink_child(ret_root, "faults"));
+        add_spare_times(shrink_child(ret_root, "steps"));
     }
     sim_yaml_free(&tree);
     sim_diagnostics_done(&diagnostics);

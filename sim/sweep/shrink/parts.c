@@ -42,12 +42,29 @@ void shrink_defaults(struct shrink_search *search) {
     search->without_runs = false;
 }
 
+static bool follows_previous(const struct shrink_node *entry) {
+    const struct shrink_node *after = shrink_child(entry, "after");
+    return shrink_is_there(after) && shrink_child(after, "previous") != NULL;
+}
+
+/* A sequence that loses its first entry keeps its start. */
+static void drop_entry(struct shrink_search *search, struct shrink_node *list,
+                       struct shrink_node *entry) {
+    struct shrink_node *next = shrink_next(list, entry);
+    if (follows_previous(next) && !follows_previous(entry)) {
+        wg_time at = shrink_value(entry, "at");
+        shrink_set(search, shrink_child(next, "at"), at < 0 ? WG_SECOND : at);
+        shrink_strike(search, shrink_child(next, "after"));
+    }
+    shrink_strike(search, entry);
+}
+
 static void drop_range(struct shrink_search *search, struct shrink_node *list, uint32_t first,
                        uint32_t end) {
     uint32_t index = 0;
     SHRINK_EACH(entry, list) {
         if (index >= first && index < end) {
-            shrink_strike(search, entry);
+            drop_entry(search, list, entry);
         }
         index++;
     }

@@ -6,6 +6,20 @@
 
 static wg_time later(wg_time a, wg_time b) { return a > b ? a : b; }
 
+uint32_t sim_fault_starts(const struct sim_fault_options *fault) {
+    return fault->repeat_count > 0 ? fault->repeat_count : 1;
+}
+
+wg_time sim_fault_length(const struct sim_fault_options *fault) {
+    return (sim_fault_starts(fault) - 1) * fault->repeat_every + fault->duration;
+}
+
+/* A fault's event may occur at once. */
+wg_time sim_fault_planned_end(const struct sim_fault_options *fault) {
+    wg_time start = fault->trigger == SIM_AFTER_EVENT ? fault->delay : fault->at + fault->at_range;
+    return start + sim_fault_length(fault);
+}
+
 bool sim_has_minimal_load(const struct sim_scenario *scenario) {
     return scenario->finding_seed != 0 || scenario->minimal_load != 0;
 }
@@ -30,13 +44,11 @@ wg_time sim_load_tail(const struct sim_scenario *scenario) {
     return SHORTEST_TAIL + longest_gap;
 }
 
-/* -1 if the scenario has no fault or step. A fault's event may occur at once. */
+/* -1 if the scenario has no fault or step. */
 static wg_time end_of_disturbances(const struct sim_scenario *scenario) {
     wg_time end = scenario->nemesis.on ? scenario->nemesis.until : -1;
     for (uint32_t i = 0; i < scenario->fault_count; i++) {
-        const struct sim_fault_options *fault = &scenario->faults[i];
-        wg_time start = fault->trigger == SIM_AT ? fault->at + fault->at_range : fault->delay;
-        end = later(end, start + fault->duration);
+        end = later(end, sim_fault_planned_end(&scenario->faults[i]));
     }
     for (uint32_t i = 0; i < scenario->step_count; i++) {
         end = later(end, scenario->steps[i].at + scenario->steps[i].at_range);

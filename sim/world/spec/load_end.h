@@ -5,6 +5,13 @@
 
 #include "sim/world/spec/scenario.h"
 
+/* How often it begins. */
+uint32_t sim_fault_starts(const struct sim_fault_options *fault);
+/* From its first start to the planned end of its last repetition. */
+wg_time sim_fault_length(const struct sim_fault_options *fault);
+/* When that is at the earliest. Ranges count with their latest time. */
+wg_time sim_fault_planned_end(const struct sim_fault_options *fault);
+
 bool sim_has_open_load(const struct sim_scenario *scenario);
 /* A saved finding or a shrunk scenario has just the load that its bug needed, which may be none. */
 bool sim_has_minimal_load(const struct sim_scenario *scenario);

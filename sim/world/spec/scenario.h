@@ -302,7 +302,9 @@ enum sim_target_kind {
     SIM_TARGET_RANDOM
 };
 enum sim_direction { SIM_BOTH, SIM_FROM_FIRST_TO_SECOND, SIM_FROM_SECOND_TO_FIRST };
-enum sim_trigger_kind { SIM_AT, SIM_AFTER_EVENT };
+enum sim_trigger_kind { SIM_AT, SIM_AFTER_EVENT, SIM_AFTER_PREVIOUS };
+/* What an entry of a sequence waits for in the entry above it (sim/run/sequences.h). */
+enum sim_milestone { SIM_COMPLETED, SIM_RECOVERED };
 enum sim_count_start { SIM_FROM_START, SIM_FROM_RECOVERY };
 
 #define SIM_ROLES_MAX 16u
@@ -332,7 +334,10 @@ struct sim_fault_options {
     uint32_t event, nth;  /* AFTER_EVENT: the nth (from 1) such event at or after t = 0 */
     uint32_t partition;   /* AFTER_EVENT: count only its events; 0 = of all */
     struct sim_record_kind record; /* if the event is SIM_TRIGGER_RECORD */
-    wg_time delay;        /* AFTER_EVENT: so long after it */
+    wg_time delay;        /* AFTER_EVENT, AFTER_PREVIOUS: so long after it */
+    uint32_t milestone;   /* AFTER_PREVIOUS: enum sim_milestone; `at` is then an estimate */
+    uint32_t repeat_count; /* how often it begins in all; 0 = once */
+    wg_time repeat_every;  /* from one start to the next */
     uint32_t counts_from; /* AFTER_EVENT: enum sim_count_start */
     int32_t exporter;     /* index or -1: of the event and of exporter faults */
     uint32_t target_kind; /* enum sim_target_kind */
@@ -434,7 +439,10 @@ struct sim_tolerate_options {
 
 struct sim_step_options {
     wg_time at, at_range; /* as for a fault */
-    bool waits;         /* from `at` on, for `event` */
+    bool follows;       /* it starts `delay` after `milestone`; `at` is then an estimate */
+    uint32_t milestone; /* enum sim_milestone, of the step above */
+    wg_time delay;
+    bool waits;         /* from then on, for `event` */
     uint32_t event;     /* enum sim_trigger_event */
     uint32_t action;    /* enum wg_admin_kind, or enum sim_step_action (step_table.h) */
     uint32_t partition; /* 0 = all */

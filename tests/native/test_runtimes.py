@@ -84,7 +84,10 @@ def beside_busy_processes(count):
 
 
 def backs_off(bench, keys):
-    figures = f"{FAILS % (ATTEMPTS, ATTEMPTS)}, {RECOVERS % (RECOVERY - 1, RECOVERY + 2)}"
+    """Java's 700 ticks lose two seconds before the first catch-up, and the real time of each
+    wake-up. A clock that did not follow them would be over a minute late."""
+    latest = RECOVERY + (12 if '"ticks"' in keys else 2)
+    figures = f"{FAILS % (ATTEMPTS, ATTEMPTS)}, {RECOVERS % (RECOVERY - 1, latest)}"
     bench.run_with(0, keys, f"{OUTAGE}\nexpect: [{figures}]")
 
 

@@ -29,6 +29,7 @@ ELSEWHERE = {
     r"^plugin.md: .* own.yaml": "tests/database/any_sink_suite.py",
     r"^plugin.md: waggle merge": "tests/kit/shards_suite.py",
     r"^capacity.md: .* values.yaml .*--vary": "tests/reports/test_setting_names.py",
+    r"^sequences.md: ": "tests/kit/tutorial_suite.py",
     r"^exporter-api.md: ": "tests/package/installed_suite.py",
 }
 

@@ -235,13 +235,15 @@ static bool is_prompt(const struct catch_up *up) {
 
 /* Java and Python have many periodic threads. While no acknowledgement is waiting for them, the
  * clock passes all their deadlines in one step, so that each wakes once and late. In a JVM, the
- * first acknowledgement shows whether they matter at all, and after a failure the first retry. */
+ * first acknowledgement shows whether they matter at all, and after a failure its retries. */
 static bool may_wake_late(const struct catch_up *up) {
     if (!is_jvm(up->clock)) {
         return up->owed_for < 0 && up->clock->shared->is_python;
     }
     const struct sim_follower *follower = &up->clock->follower;
-    bool may_have_worker = up->ctx->port->jumps.progress == 0 || follower->setbacks == 1;
+    constexpr uint32_t TELLING_SETBACKS = 3; /* the first may have preceded an acknowledgement */
+    bool may_have_worker = up->ctx->port->jumps.progress == 0 ||
+                           (follower->setbacks > 0 && follower->setbacks < TELLING_SETBACKS);
     return depends_on_clock(up) ? is_prompt(up)
                                 : !may_have_worker || follower->in_vain >= ENOUGH_IN_VAIN;
 }
@@ -278,10 +280,11 @@ static enum sim_obstacle follow_deadlines(struct catch_up *up) {
         if (wakes_thread && !is_late && !may_wake(up, wakes)) {
             return SIM_OBSTACLE_TICKS;
         }
-        follower->overslept += MAX(MIN(length - up->seen.left, up->owed_for), 0);
-        if (length > up->seen.left && follower->overslept > TOLERATED_LATENESS) {
+        wg_time lateness = MAX(MIN(length - up->seen.left, up->owed_for), 0);
+        if (lateness > 0 && lateness + follower->overslept > TOLERATED_LATENESS) {
             sim_behind_suspect(up->ctx, SIM_OBSTACLE_TICKS, nullptr, up->seen);
         }
+        follower->overslept += up->owed_for > PROMPT_ACKNOWLEDGEMENT ? lateness : 0;
         struct sim_sleepers passed = up->seen;
         passed.left = MAX(passed.left, length);
         struct sim_move move = {
@@ -356,11 +359,9 @@ static void note_events(const struct catch_up *up) {
     }
     if (port->jumps.progress != follower->progress) {
         follower->failures = failures_of(port);
-        follower->overslept = 0;
-        follower->setbacks = up->ctx->flush_timer.has_failed;
-    } else {
-        follower->setbacks += events != follower->events;
+        follower->overslept = follower->setbacks = 0;
     }
+    follower->setbacks += failures_of(port) != follower->events - follower->progress;
     follower->events = events;
     follower->progress = port->jumps.progress;
     follower->offers = port->jumps.offers;

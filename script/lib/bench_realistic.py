@@ -72,6 +72,7 @@ def measure(waggle: str, row: Callable[..., None], cpu: Cpu, is_quick: bool) -> 
         row("a backup every 30 s against none, 15m at 2/s", value, "x", 3, True)
         backup = {"at": "10s", "do": "takeBackup", "backup": 1}
         restore = {"at": "25s", "do": "restoreBackup"}
-        short = failover("2/s", "40s", partitions=3, backup={"store": "simulated"}) | {"faults": []}
+        short = failover("2/s", "40s", partitions=3, backup={"store": "simulated"})
+        short["faults"] = []
         value = ratio(short | {"steps": [backup, restore]}, short | {"steps": [backup]}, 1)
         row("a restore against none, 40s at 2/s", value, "x", 3, True)

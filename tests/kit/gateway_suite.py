@@ -143,7 +143,8 @@ class Clients(Gateway):
 class Card(Gateway):
     @pytest.mark.slow
     def test_a_redirect_that_counts_as_a_success_is_found_with_a_real_sink(self):
-        args = {"batch": 50, "url": "${sink.url}", "backoffMs": 100, "defect": "redirect-as-success"}
+        args = {"batch": 50, "url": "${sink.url}", "backoffMs": 100}
+        args["defect"] = "redirect-as-success"
         args["valueTypes"] = ["JOB"]
         target = python_targets.write(self.folder, "to_http.py", args, self.real_sink())
         self.assertEqual(self.verdicts(1, target, CASES[:1]), {CASES[0]: "failed"})

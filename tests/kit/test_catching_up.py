@@ -79,7 +79,8 @@ def test_taking_less_than_half_of_a_flood_shows_no_limit(card):
 
 
 def test_records_that_come_again_after_a_reopen_are_not_new(card):
-    plugin = built(HERE.parent / "native/with_queue.c", "-DLIMIT=100", "-DPAUSE_MS=100", "-DREOPENS")
+    flags = "-DLIMIT=100", "-DPAUSE_MS=100", "-DREOPENS"
+    plugin = built(HERE.parent / "native/with_queue.c", *flags)
     words = ["--quick", "--only", "steady,long-outage", "--leaks", "ignore"]
     assert buffered(card(plugin, *words, "--max-backlog", 500, "-j", 1)["long-outage"]) <= 100
 

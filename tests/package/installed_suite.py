@@ -151,7 +151,7 @@ def test_bash_completes(prefixes):
     script += '; COMP_CWORD=$#; _waggle; echo "${COMPREPLY[@]}"'
     for typed, wanted in (
         (["re"], "replay report record restore"),
-        (["run", "--seed"], "--seed --seeds"),
+        (["run", "--seed"], "--seed --seeds --seed-salt"),
         (["run", "--format", ""], "human json ndjson"),
         (["backup", "v"], "verify"),
         (["explain", "ack-s"], "ack-soundness"),

@@ -9,9 +9,14 @@
 #include "reports/result_parts.h"
 #include "reports/verdict/limits.h"
 #include "sim/base/memory.h"
+#include "sim/base/sort.h"
 
 #include <jansson.h>
+#include <stdlib.h>
 #include <string.h>
+#include <sys/param.h>
+
+#define PARTITIONS_RANKED 256u /* only these have curves */
 
 static const struct wg_place nowhere = {0, -1, NULL};
 
@@ -281,19 +286,79 @@ static bool notable_place(const struct wg_run_result *run, uint32_t i, struct wg
     return i <= run->limit_count + NOTABLE_FIGURES;
 }
 
-uint32_t wg_notable_partitions(const struct wg_run_result *run, uint32_t *partitions,
-                               uint32_t most) {
-    uint32_t count = 0;
-    struct wg_place place;
-    for (uint32_t i = 0; count < most && notable_place(run, i, &place); i++) {
-        bool is_new = place.partition != 0;
-        for (uint32_t k = 0; k < count; k++) {
-            is_new = is_new && partitions[k] != place.partition;
-        }
-        if (is_new) {
-            partitions[count++] = place.partition;
+struct damage {
+    uint32_t partition;
+    bool was_target; /* a fault aimed at its leader */
+    uint64_t of[NOTABLE_FIGURES];
+};
+
+static bool is_damaged(const struct damage *damage) {
+    return memcmp(damage->of, (uint64_t[NOTABLE_FIGURES]){}, sizeof damage->of) != 0;
+}
+
+static bool comes_first(const void *left, const void *right) {
+    const struct damage *a = left, *b = right;
+    if (a->was_target != b->was_target) {
+        return a->was_target;
+    }
+    for (uint32_t k = 0; k < NOTABLE_FIGURES; k++) {
+        if (a->of[k] != b->of[k]) {
+            return a->of[k] > b->of[k];
         }
     }
+    return a->partition < b->partition;
+}
+
+/* Of the partitions from 1 to `count`, in the order of importance. To be freed. */
+static struct damage *rank_partitions(const struct wg_run_result *run, uint32_t count) {
+    struct damage *all = sim_must_zeros((count + 1) * sizeof *all);
+    for (uint32_t i = 0; i < count; i++) {
+        all[i].partition = i + 1;
+    }
+    for (uint32_t k = 0; k < NOTABLE_FIGURES; k++) {
+        const struct wg_named_figure *figure = wg_figure_named(notable_figures[k]);
+        splitter *split = splitter_of(figure);
+        struct share own;
+        for (uint32_t i = 0; split != NULL && split(figure, run, i, &own); i++) {
+            if (own.place.partition >= 1 && own.place.partition <= count) {
+                all[own.place.partition - 1].of[k] += own.value.value;
+            }
+        }
+    }
+    for (uint32_t i = 0; run->availability != NULL && i < run->availability->recovery_count; i++) {
+        uint32_t target = run->availability->recoveries[i].leader_of;
+        if (target >= 1 && target <= count) {
+            all[target - 1].was_target = true;
+        }
+    }
+    sim_sort(all, count, sizeof *all, comes_first);
+    return all;
+}
+
+/* Returns the new count. */
+static uint32_t add_partition(uint32_t *partitions, uint32_t count, uint32_t partition) {
+    bool is_new = partition != 0;
+    for (uint32_t k = 0; k < count; k++) {
+        is_new = is_new && partitions[k] != partition;
+    }
+    if (is_new) {
+        partitions[count++] = partition;
+    }
+    return count;
+}
+
+uint32_t wg_notable_partitions(const struct wg_run_result *run, uint32_t *partitions,
+                               uint32_t most) {
+    uint32_t count = 0, ranked = MIN(wg_partition_count(run), PARTITIONS_RANKED);
+    struct wg_place place;
+    for (uint32_t i = 0; count < most && notable_place(run, i, &place); i++) {
+        count = add_partition(partitions, count, place.partition);
+    }
+    struct damage *all = rank_partitions(run, ranked);
+    for (uint32_t i = 0; count < most && i < ranked; i++) {
+        count = is_damaged(&all[i]) ? add_partition(partitions, count, all[i].partition) : count;
+    }
+    free(all);
     return count;
 }
 

@@ -41,7 +41,8 @@ struct wg_phrase wg_place_phrase(const struct wg_worst_place *worst);
 bool wg_only_waited(const struct wg_run_result *run, const char *exporter);
 uint32_t wg_partition_count(const struct wg_run_result *run);
 /* Fills in up to `most` different partitions that a reader should see, the most important first:
- * that of the failure, then the worst of each figure. Returns their number, which can be 0. */
+ * that of the failure, the worst of each figure, and then the other damaged ones, beginning with
+ * the targets of faults. Returns their number, which can be 0. */
 uint32_t wg_notable_partitions(const struct wg_run_result *run, uint32_t *partitions,
                                uint32_t most);
 /* The exporter of the failure, or else of the most important figure; or NULL. */

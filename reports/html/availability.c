@@ -2,6 +2,7 @@
 #include "reports/html/availability.h"
 
 #include "reports/html/html.h"
+#include "reports/verdict/actions.h"
 
 #include <inttypes.h>
 
@@ -30,6 +31,9 @@ void wg_put_recoveries(const struct wg_run_result *run, FILE *out) {
         struct wg_phrase cells[] = {wg_recovery_fault_phrase(own), wg_clock(own->at_ns),
                                     wg_span(own->for_ns), wg_recovery_phrase(own, WG_OF_PROCESSING),
                                     wg_recovery_phrase(own, WG_OF_EXPORTING)};
+        if (wg_idle_fault_at(run, own->fault, own->at_ns) != NULL) {
+            cells[3] = cells[4] = wg_phrase("no effect");
+        }
         wg_html_row(&table, cells, NULL);
     }
     wg_html_table_end(&table, all->recovery_count - shown + all->unlisted);

@@ -95,12 +95,14 @@ void wg_chart_base(FILE *out, int y) {
     wg_html(out, "<line class=\"mid\" x2=\"100%%\" y1=\"%f\" y2=\"%f\"/>", y - 0.5, y - 0.5);
 }
 
-void wg_chart_scale(FILE *out, struct wg_scale scale, const char *high) {
-    if (scale.high > scale.low) {
-        wg_html(out,
-                "<line class=\"idle dashed\" x2=\"100%%\" y1=\"%d\" y2=\"%d\"/>"
-                "<text class=\"top halo\" x=\"2\" y=\"%d\">%s</text>",
-                HEADROOM, HEADROOM, HEADROOM + 12, high);
+void wg_chart_scale(FILE *out, struct wg_scale scale, double level, const char *label) {
+    double y = wg_scale_y(scale, level);
+    if (level > scale.low) {
+        wg_html(out, "<line class=\"idle dashed\" x2=\"100%%\" y1=\"%f\" y2=\"%f\"/>", y, y);
+    }
+    if (level > scale.low && label != NULL) {
+        wg_html(out, "<text class=\"top halo\" x=\"2\" y=\"%f\">%s</text>",
+                y < scale.height / 2.0 ? y + 12 : y - 4, label);
     }
     wg_chart_base(out, scale.height);
 }

@@ -42,8 +42,9 @@ void wg_chart_area(FILE *out, const char *style, const struct wg_curve *curve,
 void wg_chart_line(FILE *out, const char *style, const struct wg_curve *curve,
                    struct wg_scale scale);
 void wg_chart_base(FILE *out, int y);
-/* The base, and a line at the top of the scale with its value in words. */
-void wg_chart_scale(FILE *out, struct wg_scale scale, const char *high);
+/* The base, and a line at `level`, the highest figure of the rows that share the scale. Only a row
+ * that reaches it gives a `label`, which would otherwise read as its own value; NULL = none. */
+void wg_chart_scale(FILE *out, struct wg_scale scale, double level, const char *label);
 void wg_chart_upright(FILE *out, const char *style, double x);
 /* Wide enough to be seen. `tip` shows under the pointer; NULL = none. */
 void wg_chart_bar(FILE *out, const char *style, double from, double to, double y, double height,

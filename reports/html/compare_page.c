@@ -18,19 +18,23 @@
 #define TABLE_WIDTH 160 /* characters; cells have two lines here */
 #define OPEN_PLOTS 4u
 
-static void put_table(const struct wg_grid *grid, FILE *out) {
+/* On a phone, a stacked table shows each row as a list, with the headings as labels. */
+static void put_table(const struct wg_grid *grid, bool is_stacked, FILE *out) {
     static const char *const classes[] = {"", "good", "bad"};
     if (grid->cell_count == 0) {
         return;
     }
-    fputs("<div class=\"table\"><table class=\"grid\">", out);
+    wg_html(out, WG_HTML_SCROLLER "<table class=\"grid%s\">", is_stacked ? " stacked" : "");
     uint32_t i = 0;
     for (; i < grid->cell_count && (i % grid->columns != 0 || ftell(out) < WG_PAGE_ROOM); i++) {
         const struct wg_cell *cell = &grid->cells[i];
         fputs(i % grid->columns == 0 ? "<tr>" : "", out);
         const char *tag = i < grid->columns ? "th" : "td";
-        wg_html(out, "<%s class=\"%s\">%s <small>%s</small>", tag, classes[cell->tone], cell->text,
-                cell->detail);
+        wg_html(out, "<%s class=\"%s\"", tag, classes[cell->tone]);
+        if (is_stacked && i >= grid->columns) {
+            wg_html(out, " data-label=\"%s\"", grid->cells[i % grid->columns].text);
+        }
+        wg_html(out, ">%s <small>%s</small>", cell->text, cell->detail);
         if (cell->broken > 0) {
             wg_html(out, "<small class=\"bad\">limit missed in %s</small>",
                     wg_counted(cell->broken, "run").text);
@@ -47,13 +51,6 @@ static void put_headline(const struct wg_grid *grid, const char *question, FILE 
         wg_html(out, "<p class=\"question\">%-s</p>\n", question);
     }
     wg_html(out, "<h1>%-s.</h1>\n", wg_sentence(grid->notes.answer).text);
-}
-
-static void put_answer(const struct wg_page *page, const struct wg_grid *grid, const char *question,
-                       FILE *out) {
-    put_headline(grid, question, out);
-    wg_put_setup(page, page->comparison != NULL ? "The later sweep" : "", out);
-    put_table(grid, out);
 }
 
 /* The columns from `first` to before `end`, as far as the page's size allows. */
@@ -89,7 +86,9 @@ void wg_variation_page(const struct wg_page *page, FILE *out) {
     struct wg_grid grid = wg_variation_grid(&variation, TABLE_WIDTH, "see the plots");
     const struct wg_run_result *example = wg_first_completed(&report);
     wg_html_begin(out, wg_phrase("%s %s", grid.label, grid.notes.subject).text);
-    put_answer(page, &grid, example->question, out);
+    put_headline(&grid, example->question, out);
+    wg_put_setup(page, "", out);
+    put_table(&grid, false, out);
     wg_put_variation_moment_plots(&variation, out);
     uint32_t open = variation.limit_count > OPEN_PLOTS ? variation.limit_count : OPEN_PLOTS;
     open = open < variation.column_count ? open : variation.column_count;
@@ -99,10 +98,11 @@ void wg_variation_page(const struct wg_page *page, FILE *out) {
         wg_series_plot_key(out);
         put_plots(&variation, 0, open, out);
     }
+    char *command = wg_page_command(page, example->scenario, NULL);
     wg_overview_add(&grid.notes, WG_ROW_ADVICE, "timelines",
-                    "for the page of one row, run `waggle report` with an option such as "
-                    "`--scenario %s`",
-                    example->scenario);
+                    "for the page of one row, run a command such as `%s`%s", command,
+                    wg_page_command_place(page));
+    free(command);
     wg_html_overview_rows(&grid.notes, out);
     if (open < variation.column_count) {
         wg_html_fold(out, "Plots of the other figures that changed");
@@ -117,15 +117,12 @@ void wg_variation_page(const struct wg_page *page, FILE *out) {
 void wg_put_grid(const struct wg_grid *grid, const char *setup, FILE *out) {
     put_headline(grid, NULL, out);
     wg_html(out, "<p class=\"setup\">%s</p>\n", setup);
-    put_table(grid, out);
+    put_table(grid, true, out);
 }
 
-void wg_put_comparison(const struct wg_page *page, FILE *out) {
-    const struct wg_comparison *comparison = page->comparison;
+static void put_changes(const struct wg_comparison *comparison, FILE *out) {
     static const struct wg_phrase labels[] = {{"before"}, {"after"}};
-    struct wg_grid grid = wg_comparison_grid(comparison, false);
     uint32_t shown = 0;
-    put_answer(page, &grid, NULL, out);
     while (shown < comparison->figure_count && shown < OPEN_PLOTS &&
            comparison->figures[shown].kind != WG_CHANGE_NONE) {
         const struct wg_figure_change *change = &comparison->figures[shown];
@@ -140,7 +137,45 @@ void wg_put_comparison(const struct wg_page *page, FILE *out) {
         wg_series_plot(change->series, title.text, labels, 2, out);
     }
     fputs(shown > 0 ? "</div>\n" : "", out);
-    wg_html_overview_rows(&grid.notes, out);
-    fputs("<p class=\"later\">The later sweep</p>\n", out);
+}
+
+static void put_sides(const struct wg_page *page, uint32_t number, FILE *out) {
+    wg_html(out, "<p class=\"setup\">Before: <code>%s</code>. After: <code>%s</code>.",
+            page->comparisons[number].name, page->source);
+    for (uint32_t i = 1; number == 0 && i < page->comparison_count; i++) {
+        wg_html(out, "%s<a href=\"#earlier.%u\"><code>%s</code></a>%s",
+                i == 1 ? " The later sweep is also compared with "
+                       : wg_joint(i - 1, page->comparison_count - 1),
+                i, page->comparisons[i].name, i + 1 == page->comparison_count ? "." : "");
+    }
+    fputs("</p>\n", out);
+}
+
+/* The first one has the page's headline. Without room, the others have only their own. */
+static void put_comparison(const struct wg_page *page, uint32_t number, FILE *out) {
+    const struct wg_page_comparison *own = &page->comparisons[number];
+    struct wg_grid grid = wg_comparison_grid(own->comparison, false);
+    if (number == 0) {
+        put_headline(&grid, NULL, out);
+    } else {
+        wg_html(out, "<p class=\"later\" id=\"earlier.%u\">Compared with %s</p>\n<h2>%-s.</h2>\n",
+                number, own->name, wg_sentence(grid.notes.answer).text);
+    }
+    put_sides(page, number, out);
+    if (number == 0) {
+        wg_put_setup(page, "The later sweep", out);
+    }
+    if (ftell(out) < WG_PAGE_ROOM) {
+        put_table(&grid, false, out);
+        put_changes(own->comparison, out);
+        wg_html_overview_rows(&grid.notes, out);
+    }
     wg_grid_done(&grid);
+}
+
+void wg_put_comparisons(const struct wg_page *page, FILE *out) {
+    for (uint32_t i = 0; i < page->comparison_count; i++) {
+        put_comparison(page, i, out);
+    }
+    wg_html(out, "<p class=\"later\">The later sweep, %s</p>\n", page->source);
 }

@@ -60,15 +60,15 @@ void wg_put_head(const struct wg_page *page, const struct wg_overview *overview,
     wg_html_begin(out, wg_phrase("%s%s%s", wg_overview_label(overview),
                                  subject == NULL ? "" : " ", subject == NULL ? "" : subject)
                            .text);
-    if (page->comparison != NULL) {
-        wg_put_comparison(page, out);
+    if (page->comparison_count > 0) {
+        wg_put_comparisons(page, out);
     }
     put_subject(overview, page->runs, out);
     if (run != NULL && run->question != NULL) {
         wg_html(out, "<p class=\"question\">%-s</p>\n", run->question);
     }
-    wg_html_overview_headline(overview, page->comparison != NULL ? "h2" : "h1", out);
-    if (page->comparison == NULL) {
+    wg_html_overview_headline(overview, page->comparison_count > 0 ? "h2" : "h1", out);
+    if (page->comparison_count == 0) {
         wg_put_setup(page, "", out);
     }
     wg_html_overview_rows(overview, out);

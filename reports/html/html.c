@@ -160,7 +160,7 @@ static const char *put_cell(FILE *out, const char *headings, const char *text) {
 }
 
 struct wg_html_table wg_html_table(FILE *out, const char *headings) {
-    fputs("<div class=\"table\"><table><thead><tr>", out);
+    fputs(WG_HTML_SCROLLER "<table><thead><tr>", out);
     for (const char *rest = headings; *rest != '\0';) {
         rest = put_cell(out, rest, NULL);
     }

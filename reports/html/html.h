@@ -25,6 +25,9 @@ void wg_html_fold_end(FILE *out);
 /* One of the large numbers in <dl class="figures">. */
 void wg_html_figure(FILE *out, const char *name, const char *value, const char *detail);
 
+/* Begins the frame of a table, which the keyboard can scroll too. */
+#define WG_HTML_SCROLLER "<div class=\"table\" tabindex=\"0\">"
+
 /* Headings are separated by '|'. One that begins with '>' is of numbers. */
 struct wg_html_table {
     FILE *out;

@@ -90,6 +90,15 @@ static void put_limit(const struct plot *plot, uint64_t limit, FILE *out) {
     }
 }
 
+/* In the margin on the left. */
+static void put_level(const struct plot *plot, uint64_t value, FILE *out) {
+    double y = y_of(plot, value);
+    wg_html(out,
+            "<line class=\"spare\" x2=\"100%%\" y1=\"%f\" y2=\"%f\"/>"
+            "<text class=\"top\" x=\"-9\" y=\"%f\" text-anchor=\"end\">%s</text>",
+            y, y, y + 4, value == 0 ? "0" : wg_series_amount(plot->series, value).text);
+}
+
 static void put_row(const struct plot *plot, uint32_t row, FILE *out) {
     const struct wg_report *group = &plot->groups[row];
     const struct wg_sample *sample = &plot->series->samples[row];
@@ -99,6 +108,8 @@ static void put_row(const struct plot *plot, uint32_t row, FILE *out) {
     struct wg_phrase label = is_plotted(plot, worst) ? text_of_point(plot, worst) : typical;
     wg_chart_row(out, plot->labels != NULL ? plot->labels[row].text : "", typical.text,
                  plot->height, wg_phrase("at worst %s", label.text).text);
+    put_level(plot, plot->top, out);
+    put_level(plot, 0, out);
     wg_chart_base(out, plot->height - BOTTOM + 1);
     put_limit(plot, sample->limit_max, out);
     if (sample->limit_min > 0) {

@@ -4,7 +4,11 @@
 #include "reports/html/compare_page.h"
 #include "reports/html/run_page.h"
 #include "reports/html/sweep_page.h"
+#include "reports/text.h"
+#include "sim/base/text.h"
 
+#include <inttypes.h>
+#include <stdlib.h>
 #include <string.h>
 
 void wg_page_write(const struct wg_page *page, FILE *out) {
@@ -18,6 +22,23 @@ void wg_page_write(const struct wg_page *page, FILE *out) {
     wg_html_end(out, wg_phrase("Waggle %s · times are virtual, counted from the end of warm-up",
                                page->version)
                          .text);
+}
+
+char *wg_page_command(const struct wg_page *page, const char *scenario, const uint64_t *seed) {
+    char *source = wg_shell_word(page->source != NULL ? page->source : ".");
+    char *name = wg_shell_word(scenario);
+    struct text command = {0};
+    text_format(&command, "waggle report %s --scenario %s", source, name);
+    if (seed != NULL) {
+        text_format(&command, " --seed %" PRIu64, *seed);
+    }
+    free(name);
+    free(source);
+    return text_terminate(&command);
+}
+
+const char *wg_page_command_place(const struct wg_page *page) {
+    return page->source != NULL ? "" : " in the folder of this page";
 }
 
 static uint32_t runs_before(struct wg_runs runs, const char *scenario, uint64_t seed) {

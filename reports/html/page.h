@@ -27,8 +27,15 @@ struct wg_run_files {
     char *shrunk;
 };
 
+/* An earlier sweep, and how the page's own differs from it. */
+struct wg_page_comparison {
+    const char *name; /* as the user gave it */
+    const struct wg_comparison *comparison;
+};
+
 struct wg_page {
     const char *version;
+    const char *source; /* of the runs, as `waggle report` takes it; NULL = the page's own folder */
     struct wg_runs runs;
     struct wg_runs before;  /* earlier results to compare with; may be none */
     struct json_t *reached; /* as in results.json, or NULL */
@@ -40,12 +47,18 @@ struct wg_page {
     struct wg_phrase (*setup_of)(void *ctx, const struct wg_run_result *run);
     void *ctx;
     struct wg_unmet unmet;
-    const struct json_t *variation;         /* as in struct wg_report */
-    const struct wg_comparison *comparison; /* with an earlier sweep, or NULL */
+    const struct json_t *variation;               /* as in struct wg_report */
+    const struct wg_page_comparison *comparisons; /* the newest first */
+    uint32_t comparison_count;
 };
 
 /* `out` must be able to tell its position. */
 void wg_page_write(const struct wg_page *page, FILE *out);
+
+/* The command for the page of a scenario, or of its run with `seed` unless NULL. To be freed. */
+char *wg_page_command(const struct wg_page *page, const char *scenario, const uint64_t *seed);
+/* Where that command works, as the end of a sentence. */
+const char *wg_page_command_place(const struct wg_page *page);
 
 /* Those of one scenario. */
 struct wg_runs wg_runs_of(struct wg_runs runs, const char *scenario);

@@ -27,10 +27,20 @@ for (const chart of document.querySelectorAll('[data-seconds]')) {
   };
 }
 
-// A link to a run unfolds it.
-const unfold = () => document.querySelector('details:target')?.setAttribute('open', '');
-addEventListener('hashchange', unfold);
-addEventListener('load', unfold);
+// A link unfolds its target. That moves what follows, so Back returns to the link, not to an offset.
+const links = [...document.querySelectorAll('a[href^="#"]')];
+const unfold = target => target?.closest('details')?.setAttribute('open', '');
+links.forEach((link, number) => link.addEventListener('click', () => {
+  history.replaceState({ link: number }, '');
+  unfold(document.getElementById(link.getAttribute('href').slice(1)));
+}));
+addEventListener('popstate', ({ state }) => setTimeout(() => {
+  unfold(links[state?.link]);
+  links[state?.link]?.scrollIntoView({ block: 'center' });
+}));
+for (const event of ['load', 'hashchange']) {
+  addEventListener(event, () => unfold(document.querySelector(':target')));
+}
 
 addEventListener('beforeprint', () => {
   for (const details of document.querySelectorAll('details')) details.open = true;

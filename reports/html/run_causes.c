@@ -34,7 +34,8 @@ static struct wg_phrase faults_phrase(const struct wg_run_view *view) {
         const struct wg_view_fault *fault = &view->faults[i];
         steps += fault->number < 0;
         kinds += fault->number >= 0 && size_of_kind(view, i) > 0;
-        wg_phrase_add(&text, "%s%s", i == 0 ? "" : ", then ", fault->label.text);
+        wg_phrase_add(&text, "%s%s%s", i == 0 ? "" : ", then ", fault->label.text,
+                      fault->idle != NULL ? " (no effect)" : "");
     }
     if (view->fault_count <= FAULTS_NAMED && view->gap_to == view->gap_from) {
         return view->fault_count == 0 ? wg_phrase("No fault was injected")
@@ -74,8 +75,20 @@ static const char *role_of_faults(const struct wg_run_view *view) {
                : "Run waggle shrink to find out whether the failure depends on a fault.";
 }
 
+static void put_idle_faults(const struct wg_run_view *view) {
+    for (uint32_t i = 0, named = 0; i < view->fault_count && named < WG_FEW_FAULTS; i++) {
+        const struct wg_view_fault *fault = &view->faults[i];
+        if (fault->idle != NULL) {
+            wg_html(view->out, "<p>The fault %s at %s had no effect%s.</p>\n", fault->name,
+                    wg_clock(fault->begin).text, wg_idle_fault_detail(fault->idle).text);
+            named++;
+        }
+    }
+}
+
 void wg_run_faults_heading(const struct wg_run_view *view) {
     wg_html(view->out, "<h2>%s</h2>\n", faults_phrase(view).text);
+    put_idle_faults(view);
     wg_run_final_leaders(view);
     const char *role = role_of_faults(view);
     if (role != NULL) {
@@ -96,8 +109,8 @@ void wg_run_faults_heading(const struct wg_run_view *view) {
 }
 
 static struct wg_phrase tip_of(const struct wg_view_fault *fault) {
-    return wg_phrase("%s, %s to %s", fault->label.text, wg_clock(fault->begin).text,
-                     wg_clock(fault->end).text);
+    return wg_phrase("%s, %s to %s%s", fault->label.text, wg_clock(fault->begin).text,
+                     wg_clock(fault->end).text, fault->idle != NULL ? ", no effect" : "");
 }
 
 static bool has_steps(const struct wg_run_view *view) {
@@ -123,8 +136,9 @@ static void put_faults(const struct wg_run_view *view, uint32_t first, uint32_t 
     wg_view_row(view, first > 0 ? "" : has_steps(view) ? "Events" : "Injected", "", height, label);
     for (uint32_t i = first; i < end; i++) {
         if (strcmp(faults[i].name, faults[first].name) == 0) {
-            wg_chart_bar(view->out, "soft", wg_view_x(view, faults[i].begin),
-                         wg_view_x(view, faults[i].end), height - 14, 9, tip_of(&faults[i]).text);
+            wg_chart_bar(view->out, faults[i].idle != NULL ? "hollow" : "soft",
+                         wg_view_x(view, faults[i].begin), wg_view_x(view, faults[i].end),
+                         height - 14, 9, tip_of(&faults[i]).text);
         }
     }
     wg_chart_text(view->out, "ink", from, to, height == LINE ? 13 : 17, label);
@@ -135,7 +149,8 @@ void wg_run_faults(const struct wg_run_view *view) {
     for (uint32_t i = 0; i < view->fault_count; i++) {
         uint32_t count = view->fault_count <= WG_FEW_FAULTS ? 1 : size_of_kind(view, i);
         if (count == 1) {
-            put_faults(view, i, i + 1, view->faults[i].label.text);
+            const char *mark = view->faults[i].idle != NULL ? "no effect: " : "";
+            put_faults(view, i, i + 1, wg_phrase("%s%s", mark, view->faults[i].label.text).text);
         } else if (count > 1) {
             put_faults(view, i, view->fault_count,
                        wg_phrase("%s (%u)", view->faults[i].name, count).text);

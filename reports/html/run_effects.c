@@ -4,6 +4,7 @@
 
 #include <inttypes.h>
 #include <math.h>
+#include <sys/param.h>
 
 #define BURSTS_WITH_TIP 40u
 #define LABELS_APART 10.0 /* percent */
@@ -20,14 +21,25 @@ static struct wg_phrase peak_time(const struct wg_run_view *view, const struct w
     return wg_clock(wg_curve_peak(curve) * view->step);
 }
 
+/* It has room for the whole curves, including what figures leave out. */
 static struct wg_scale scale_of(const struct wg_run_view *view, const json_t *rows,
                                 const char *key) {
-    struct wg_curve curve = wg_view_curve(view, wg_view_highest(view, rows, key), key);
-    return (struct wg_scale){0, wg_curve_most(&curve), WG_CHART_HEIGHT};
+    struct wg_scale scale = {0, 0, WG_CHART_HEIGHT};
+    for (size_t i = 0; i < json_array_size(rows); i++) {
+        struct wg_curve curve = wg_view_curve(view, json_array_get(rows, i), key);
+        scale.high = fmax(scale.high, wg_curve_most(&curve));
+    }
+    return scale;
 }
 
-static void end_row(const struct wg_run_view *view, struct wg_scale scale, struct wg_phrase high) {
-    wg_chart_scale(view->out, scale, high.text);
+static double measured_peak(const struct wg_run_view *view, const json_t *row, const char *key) {
+    struct wg_curve curve = wg_view_measured(view, row, key);
+    return wg_curve_most(&curve);
+}
+
+static void end_row(const struct wg_run_view *view, struct wg_scale scale, double level,
+                    const char *label) {
+    wg_chart_scale(view->out, scale, level, label);
     wg_view_row_end(view);
 }
 
@@ -40,6 +52,7 @@ static void put_positions(const struct wg_run_view *view, const json_t *exporter
         wg_chart_key(view->out, wg_phrase("%s thick stroke", wg_chart_colour(e)).text,
                      wg_text_field(json_array_get(exporters, e), "exporter"));
     }
+    wg_view_added_load_key(view);
     fputs("</ul>\n", view->out);
     wg_view_row(view, "Positions", wg_phrase("0 to %s", records(scale.high).text).text,
                 scale.height, "how far each exporter had acknowledged");
@@ -47,22 +60,25 @@ static void put_positions(const struct wg_run_view *view, const json_t *exporter
         struct wg_curve curve = wg_view_curve(view, json_array_get(exporters, e), "position");
         wg_chart_line(view->out, wg_phrase("%s thick", wg_chart_colour(e)).text, &curve, scale);
     }
-    end_row(view, scale, records(scale.high));
+    wg_view_dim_added_load(view, scale.height);
+    end_row(view, scale, scale.high, records(scale.high).text);
 }
 
-static void put_exporter(const struct wg_run_view *view, const json_t *row, const char *key,
-                         const char *style, struct wg_scale scale) {
-    struct wg_curve curve = wg_view_curve(view, row, key);
-    struct wg_phrase most = wg_phrase("%s %s %s", strcmp(key, "behind") == 0 ? "up to" : "at least",
-                                      records(wg_curve_most(&curve)).text, key);
+/* `level`: the highest lag of any exporter. */
+static void put_behind(const struct wg_run_view *view, const json_t *row, const char *style,
+                       struct wg_scale scale, double level) {
+    struct wg_curve curve = wg_view_curve(view, row, "behind");
+    double peak = measured_peak(view, row, "behind");
+    struct wg_phrase most = wg_phrase("up to %s behind", records(peak).text);
     wg_view_row(view, wg_text_field(row, "exporter"), most.text, scale.height, most.text);
     wg_chart_area(view->out, style, &curve, scale);
-    end_row(view, scale, records(scale.high));
+    wg_view_dim_added_load(view, scale.height);
+    end_row(view, scale, level, peak >= level ? records(level).text : NULL);
 }
 
 static void put_lag(const struct wg_run_view *view, const json_t *exporters) {
     const json_t *worst = wg_view_highest(view, exporters, "behind");
-    struct wg_curve curve = wg_view_curve(view, worst, "behind");
+    struct wg_curve curve = wg_view_measured(view, worst, "behind");
     if (wg_curve_most(&curve) == 0) {
         fputs("<h3>No exporter lag was observed.</h3>\n", view->out);
         put_positions(view, exporters);
@@ -74,8 +90,8 @@ static void put_lag(const struct wg_run_view *view, const json_t *exporters) {
             peak_time(view, &curve).text);
     put_positions(view, exporters);
     for (uint32_t e = 0; e < json_array_size(exporters); e++) {
-        put_exporter(view, json_array_get(exporters, e), "behind", wg_chart_colour(e),
-                     scale_of(view, exporters, "behind"));
+        put_behind(view, json_array_get(exporters, e), wg_chart_colour(e),
+                   scale_of(view, exporters, "behind"), wg_curve_most(&curve));
     }
 }
 
@@ -91,8 +107,11 @@ static void put_unstored(const struct wg_run_view *view, const json_t *row) {
             wg_text_field(row, "exporter"),
             wg_counted((uint64_t)wg_curve_most(&curve), "record").text,
             left == 0 ? "" : wg_phrase("; in the end %s", wg_number(left).text).text);
-    put_exporter(view, row, "unstored", "bad",
-                 (struct wg_scale){0, wg_curve_most(&curve), WG_CHART_HEIGHT});
+    struct wg_scale scale = {0, wg_curve_most(&curve), WG_CHART_HEIGHT};
+    struct wg_phrase most = wg_phrase("at least %s unstored", records(scale.high).text);
+    wg_view_row(view, wg_text_field(row, "exporter"), most.text, scale.height, most.text);
+    wg_chart_area(view->out, "bad", &curve, scale);
+    end_row(view, scale, scale.high, records(scale.high).text);
 }
 
 /* --- logs ------------------------------------------------------------------------------------- */
@@ -118,45 +137,64 @@ static struct wg_curve held_by(const struct wg_run_view *view, const json_t *rep
 
 struct peak {
     uint64_t allocated, used;
+    const struct wg_result_peak *held; /* of the largest log that was held, or NULL */
 };
 
-/* The curves are sampled; the result has the exact peak. `broker` -1: of any replica. */
-static struct peak peak_of(const struct wg_run_result *run, int64_t partition, int64_t broker) {
-    struct peak peak = {0, 0};
+/* The curves are sampled, so figures come from the result. `broker` -1: of any replica. */
+static struct peak peak_of(const struct wg_run_view *view, int64_t partition, int64_t broker) {
+    const struct wg_run_result *run = view->run;
+    struct peak peak = {};
     for (uint32_t i = 0; i < run->retention_count; i++) {
         const struct wg_result_retention *log = &run->retention[i];
-        if (log->partition == partition && (broker < 0 || log->broker == broker)) {
-            peak.allocated =
-                log->log_bytes_peak > peak.allocated ? log->log_bytes_peak : peak.allocated;
-            peak.used = log->peak.used_bytes > peak.used ? log->peak.used_bytes : peak.used;
+        if (log->partition != partition || (broker >= 0 && log->broker != broker)) {
+            continue;
+        }
+        peak.allocated = MAX(log->log_bytes_peak, peak.allocated);
+        peak.used = MAX(log->peak.used_bytes, peak.used);
+        bool is_larger = peak.held == NULL || log->peak.used_bytes > peak.held->used_bytes;
+        if (wg_peak_is_held(&log->peak) && is_larger) {
+            peak.held = &log->peak;
         }
     }
     return peak;
 }
 
-static void put_logs_heading(const struct wg_run_view *view, const json_t *replicas,
-                             int64_t partition) {
+/* What a late exporter or a pause kept at any time, by the curves. Empty if none did. */
+static struct wg_phrase backlog_sentence(const struct wg_run_view *view, const json_t *replicas,
+                                         struct peak peak) {
     const json_t *replica = wg_view_highest(view, replicas, "held_kib");
-    struct wg_curve held = wg_view_curve(view, replica, "held_kib");
+    struct wg_curve held = wg_view_measured(view, replica, "held_kib");
     struct wg_curve holders = wg_view_curve(view, replica, "holder");
     double holder = holders.values[wg_curve_peak(&held)];
-    struct peak peak = peak_of(view->run, partition, -1);
-    double used = fmax(scale_of(view, replicas, "used_kib").high, (double)(peak.used >> 10));
-    wg_html(view->out, "<h3>The log grew to %s, of which entries used %s. ",
-            wg_size(peak.allocated).text, size(used).text);
     if (replica == NULL || holder > view->summary.exporter_count) {
-        fputs("No exporter delayed compaction.</h3>\n", view->out);
+        return (struct wg_phrase){""};
+    }
+    bool is_minor = peak.held == NULL && wg_curve_most(&held) < (double)(peak.used >> 10) / 2;
+    return wg_phrase("The backlog of %s reached about %s at %s%s.",
+                     holder_name(view, (uint32_t)holder), size(wg_curve_most(&held)).text,
+                     peak_time(view, &held).text,
+                     is_minor ? "; most of the log only waited for a snapshot" : "");
+}
+
+static void put_logs_heading(const struct wg_run_view *view, const json_t *replicas,
+                             struct peak peak) {
+    struct wg_phrase backlog = backlog_sentence(view, replicas, peak);
+    wg_html(view->out, "<h3>The log grew to %s", wg_size(peak.allocated).text);
+    if (peak.used > 0) { /* older results do not have it */
+        wg_html(view->out, ", of which entries used %s", wg_size(peak.used).text);
+    }
+    if (peak.held == NULL) {
+        wg_html(view->out, ". %s</h3>\n",
+                backlog.text[0] != '\0' ? backlog.text : "No exporter delayed compaction.");
         return;
     }
-    wg_html(view->out, "The backlog of %s reached about %s at %s%s.</h3>\n",
-            holder_name(view, (uint32_t)holder), size(wg_curve_most(&held)).text,
-            peak_time(view, &held).text,
-            wg_curve_most(&held) < used / 2 ? "; most of the log only waited for a snapshot" : "");
-    if (view->summary.largest != NULL && wg_peak_is_held(&view->summary.largest->peak)) {
-        fputs("<p class=\"soft\">Only the part of this backlog before the latest snapshot counts "
-              "as <i>held</i> in the summary. The log would have kept the rest anyway, until the "
-              "next snapshot.</p>\n",
-              view->out);
+    wg_html(view->out, ", with %s.</h3>\n", wg_holder_phrase(peak.held).text);
+    if (backlog.text[0] != '\0') {
+        wg_html(view->out,
+                "<p class=\"soft\">%s Only the part of it before the latest snapshot counts as "
+                "<i>held</i>. The log would have kept the rest anyway, until the next "
+                "snapshot.</p>\n",
+                backlog.text);
     }
 }
 
@@ -177,6 +215,7 @@ static void put_logs_key(const struct wg_run_view *view, const json_t *replicas,
     if (segments) {
         wg_chart_key(view->out, "spare", "allocated, still empty");
     }
+    wg_view_added_load_key(view);
     fputs("</ul>\n", view->out);
 }
 
@@ -208,26 +247,33 @@ static void put_holds(const struct wg_run_view *view, const json_t *replica,
 static void put_logs(const struct wg_run_view *view, const json_t *replicas, int64_t partition) {
     struct wg_scale whole = scale_of(view, replicas, "allocated_kib");
     struct wg_scale scale = scale_of(view, replicas, "used_kib");
-    bool segments = whole.high <= 3 * scale.high; /* large ones would flatten all that is in them */
-    scale = segments ? whole : scale;
-    put_logs_heading(view, replicas, partition);
+    struct peak all = peak_of(view, partition, -1);
+    /* Large segments would flatten all that is in them. */
+    bool segments = whole.high <= 3 * scale.high || all.used == 0;
+    uint64_t level = segments ? all.allocated : all.used;
+    scale.high = fmax(segments ? whole.high : scale.high, (double)level / 1024);
+    put_logs_heading(view, replicas, all);
     put_logs_key(view, replicas, segments);
     for (uint32_t r = 0; r < json_array_size(replicas); r++) {
         const json_t *replica = json_array_get(replicas, r);
         struct wg_curve used = wg_view_curve(view, replica, "used_kib");
         struct wg_curve top = segments ? wg_view_curve(view, replica, "allocated_kib") : used;
-        struct peak peak = peak_of(view->run, partition, wg_int_field(replica, "broker"));
-        double exact = (double)((segments ? peak.allocated : peak.used) >> 10);
-        struct wg_phrase most = wg_phrase("up to %s", size(fmax(wg_curve_most(&top), exact)).text);
+        struct peak peak = peak_of(view, partition, wg_int_field(replica, "broker"));
+        uint64_t own = segments ? peak.allocated : peak.used;
+        struct wg_phrase most = {""}; /* a replica that has left has no figure */
+        if (own > 0) {
+            most = wg_phrase("up to %s", wg_size(own).text);
+        }
         wg_view_row(view, wg_phrase("Broker %" PRId64, wg_int_field(replica, "broker")).text,
-                    most.text, scale.height, wg_phrase("log of %s", most.text).text);
+                    most.text, scale.height, wg_phrase("its log %s", most.text).text);
         if (segments) {
             wg_chart_area(view->out, "spare", &top, scale);
         }
         wg_chart_area(view->out, "idle", &used, scale);
         wg_chart_line(view->out, "mid", &top, scale);
+        wg_view_dim_added_load(view, scale.height);
         put_holds(view, replica, scale);
-        end_row(view, scale, size(scale.high));
+        end_row(view, scale, (double)level / 1024, own == level ? wg_size(level).text : NULL);
     }
 }
 

@@ -86,6 +86,7 @@ static void put_charts(const struct wg_run_view *view) {
     wg_view_axis(view);
     wg_run_faults(view);
     wg_view_liveness_phase(view);
+    wg_view_added_load(view);
     bool is_overloaded =
         view->summary.usage.full_runs > 0 || wg_usage_rejects_load(&view->summary.usage);
     if (is_overloaded) {
@@ -169,7 +170,7 @@ void wg_run_page(const struct wg_page *page, FILE *out) {
     wg_run_view_done(&view);
 }
 
-bool wg_run_article(const struct wg_page *page, const struct wg_run_result *run, bool is_summarised,
+void wg_run_article(const struct wg_page *page, const struct wg_run_result *run, bool is_summarised,
                     FILE *out) {
     struct wg_run_view view = wg_run_view_of(page, run, out);
     fputs("<article>\n", out);
@@ -186,9 +187,7 @@ bool wg_run_article(const struct wg_page *page, const struct wg_run_result *run,
         put_replay(&view);
     }
     fputs("</article>\n", out);
-    bool has_charts = view.files.timeline != NULL;
     wg_run_view_done(&view);
-    return has_charts;
 }
 
 void wg_run_timeline(const struct wg_page *page, FILE *out) {

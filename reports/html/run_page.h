@@ -7,9 +7,8 @@
 
 /* The page of its only run, but for the footer. */
 void wg_run_page(const struct wg_page *page, FILE *out);
-/* The same as a part of a sweep's page. `is_summarised`: the page's summary covers this run.
- * Returns whether the run has charts. */
-bool wg_run_article(const struct wg_page *page, const struct wg_run_result *run, bool is_summarised,
+/* The same as a part of a sweep's page. `is_summarised`: the page's summary covers this run. */
+void wg_run_article(const struct wg_page *page, const struct wg_run_result *run, bool is_summarised,
                     FILE *out);
 /* Only the charts of the page's only run. */
 void wg_run_timeline(const struct wg_page *page, FILE *out);

@@ -35,7 +35,8 @@ static void begin_fault(struct wg_run_view *view, const json_t *event) {
         wg_int_field(event, "number"),
         wg_int_field(event, "number"),
         at,
-        at};
+        at,
+        wg_idle_fault_at(view->run, name, at)};
 }
 
 /* What a scenario's operator does is a cause as well, unless he only looks. */
@@ -53,7 +54,7 @@ static void note_step(struct wg_run_view *view, const struct wg_result_answer *a
         label = wg_phrase("step %u not simulated", answer->step);
     }
     view->faults[view->fault_count++] = (struct wg_view_fault){
-        answer->action, label, -(int64_t)answer->step, 0, answer->asked_ns, answer->asked_ns};
+        answer->action, label, -(int64_t)answer->step, 0, answer->asked_ns, answer->asked_ns, NULL};
 }
 
 /* Returns when the last thing happened that is worth a place on the axis. */
@@ -102,13 +103,16 @@ static int64_t later(int64_t a, int64_t b) {
     return a > b ? a : b;
 }
 
-/* When a row was above half of its highest value for the last time. */
+/* When a row was above half of its highest value for the last time. After the scenario, it is
+ * followed only until it falls, because Waggle's own load raises it again. */
 static int64_t last_high(const struct wg_run_view *view, const json_t *rows, const char *key) {
     int64_t last = 0;
     for (size_t r = 0; r < json_array_size(rows); r++) {
         struct wg_curve curve = wg_view_curve(view, json_array_get(rows, r), key);
-        double half = wg_curve_most(&curve) / 2;
-        for (uint32_t i = 0; i < curve.count; i++) {
+        struct wg_curve measured = wg_view_measured(view, json_array_get(rows, r), key);
+        double half = wg_curve_most(&measured) / 2;
+        for (uint32_t i = 0; i < curve.count && (i < measured.count || curve.values[i] > half);
+             i++) {
             last = curve.values[i] > half ? later(last, i * view->step) : last;
         }
     }
@@ -183,11 +187,21 @@ struct wg_curve wg_view_curve(const struct wg_run_view *view, const json_t *row,
     return curve;
 }
 
+struct wg_curve wg_view_measured(const struct wg_run_view *view, const json_t *row,
+                                 const char *key) {
+    struct wg_curve curve = wg_view_curve(view, row, key);
+    int64_t last = view->run->scenario_end_ns / view->step;
+    if (view->run->scenario_end_ns > 0 && last < curve.count) {
+        curve.count = (uint32_t)last + 1;
+    }
+    return curve;
+}
+
 const json_t *wg_view_highest(const struct wg_run_view *view, const json_t *rows, const char *key) {
     const json_t *highest = NULL;
     double most = 0;
     for (size_t i = 0; i < json_array_size(rows); i++) {
-        struct wg_curve curve = wg_view_curve(view, json_array_get(rows, i), key);
+        struct wg_curve curve = wg_view_measured(view, json_array_get(rows, i), key);
         if (wg_curve_most(&curve) > most) {
             most = wg_curve_most(&curve);
             highest = json_array_get(rows, i);
@@ -235,12 +249,47 @@ void wg_view_liveness_phase(const struct wg_run_view *view) {
     wg_view_row_end(view);
 }
 
+static bool shows_added_load(const struct wg_run_view *view) {
+    return view->run->added_records > 0 && view->run->scenario_end_ns > 0 &&
+           view->run->scenario_end_ns < view->shown;
+}
+
+void wg_view_added_load(const struct wg_run_view *view) {
+    static const char label[] = "Waggle's own load";
+    if (shows_added_load(view)) {
+        double from = wg_view_x(view, view->run->scenario_end_ns);
+        int height = wg_chart_fits_beside(from, 100, label) ? 18 : 36;
+        wg_view_row(view, "Checks", "", height, label);
+        wg_chart_bar(view->out, "idle", from, 100, height - 14, 9,
+                     wg_phrase("from %s", wg_clock(view->run->scenario_end_ns).text).text);
+        wg_chart_text(view->out, "ink", from, 100, height == 18 ? 13 : 17, label);
+        wg_chart_row_end(view->out);
+    }
+}
+
+void wg_view_dim_added_load(const struct wg_run_view *view, int height) {
+    if (shows_added_load(view)) {
+        double from = wg_view_x(view, view->run->scenario_end_ns);
+        wg_chart_bar(view->out, "veil", from, 100, 0, height, NULL);
+        wg_chart_upright(view->out, "mid dashed", from);
+    }
+}
+
+void wg_view_added_load_key(const struct wg_run_view *view) {
+    if (shows_added_load(view)) {
+        wg_html(view->out, "<li>faded, from %s: Waggle's own load, which figures leave out</li>",
+                wg_clock(view->run->scenario_end_ns).text);
+    }
+}
+
 void wg_view_row(const struct wg_run_view *view, const char *label, const char *detail, int height,
                  const char *meaning) {
     wg_chart_row(view->out, label, detail, height, meaning);
     for (uint32_t i = 0; i < view->fault_count && view->fault_count <= WG_FEW_FAULTS; i++) {
-        wg_chart_bar(view->out, "band", wg_view_x(view, view->faults[i].begin),
-                     wg_view_x(view, view->faults[i].end), 0, height, NULL);
+        if (view->faults[i].idle == NULL) {
+            wg_chart_bar(view->out, "band", wg_view_x(view, view->faults[i].begin),
+                         wg_view_x(view, view->faults[i].end), 0, height, NULL);
+        }
     }
 }
 

@@ -7,6 +7,7 @@
 #include "reports/html/chart.h"
 #include "reports/html/page.h"
 #include "reports/figures/summary.h"
+#include "reports/verdict/actions.h"
 
 #define WG_SECOND_NS INT64_C(1000000000)
 #define WG_FEW_FAULTS 8u /* each has its label, and a band through all rows */
@@ -16,6 +17,7 @@ struct wg_view_fault {
     struct wg_phrase label;
     int64_t number, last_number; /* of its parts in the timeline; of a step: negative */
     int64_t begin, end;
+    const struct wg_action *idle; /* if it had no effect, or NULL */
 };
 
 struct wg_run_view {
@@ -39,11 +41,20 @@ void wg_run_view_done(struct wg_run_view *view);
 double wg_view_x(const struct wg_run_view *view, int64_t ns);
 /* That list of a row of the story, as far as the axis goes; no value is negative. */
 struct wg_curve wg_view_curve(const struct wg_run_view *view, const json_t *row, const char *key);
-/* The row with the highest value in that list; NULL if all are 0. */
+/* The part of it that figures cover, which ends with the scenario. */
+struct wg_curve wg_view_measured(const struct wg_run_view *view, const json_t *row,
+                                 const char *key);
+/* The row with the highest value in that part; NULL if all are 0. */
 const json_t *wg_view_highest(const struct wg_run_view *view, const json_t *rows, const char *key);
 void wg_view_axis(const struct wg_run_view *view);
 /* A row for the liveness phase, if the run had one. */
 void wg_view_liveness_phase(const struct wg_run_view *view);
+/* A row for the load that Waggle adds after the scenario, if the axis goes that far. */
+void wg_view_added_load(const struct wg_run_view *view);
+/* Dims what a row has drawn of that time. */
+void wg_view_dim_added_load(const struct wg_run_view *view, int height);
+/* An item of <ul class="key"> that explains it. */
+void wg_view_added_load_key(const struct wg_run_view *view);
 /* The violations that are marked on the axis: the first, and a later one that is the finding. */
 #define WG_VIEW_MARKS 2
 uint32_t wg_view_marks(const struct wg_run_view *view,

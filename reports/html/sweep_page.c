@@ -10,6 +10,8 @@
 #include "reports/html/tables.h"
 #include "reports/html/usage.h"
 #include "reports/result_parts.h"
+#include "reports/verdict/run_notices.h"
+#include "reports/verdict/run_verdict.h"
 #include "sim/base/text.h"
 
 #include <inttypes.h>
@@ -61,6 +63,19 @@ static void show_failing_scenarios(struct sweep *sweep) {
     }
 }
 
+/* One of each kind of failure comes before a second of any. */
+static void show_further_failures(struct sweep *sweep) {
+    for (uint32_t i = 0; i < sweep->kinds.count && sweep->kinds.all[i].seeds > 0; i++) {
+        show_in_full(sweep, sweep->kinds.all[i].run);
+    }
+    struct wg_runs runs = sweep->page->runs;
+    for (uint32_t i = 0; i < runs.count && sweep->in_full_count < RUNS_IN_FULL; i++) {
+        if (wg_run_is_red(&runs.all[i])) {
+            show_in_full(sweep, &runs.all[i]);
+        }
+    }
+}
+
 static struct wg_phrase anchor_of(const struct wg_run_result *run) {
     return wg_phrase("%s-%" PRIu64, run->scenario, run->seed);
 }
@@ -75,8 +90,8 @@ static void show_if_named(struct sweep *sweep, const struct wg_overview_row *row
     }
 }
 
-/* In full: the runs whose commands or causes the summary gives; without any, the one with the most
- * duplicates. */
+/* In full: the runs whose commands or causes the summary gives, and other failures; without any,
+ * the one with the most duplicates. */
 static void survey(struct sweep *sweep, const struct wg_overview *overview) {
     struct wg_runs runs = sweep->page->runs;
     const struct wg_run_result *most = NULL;
@@ -103,6 +118,7 @@ static void survey(struct sweep *sweep, const struct wg_overview *overview) {
         show_in_full(sweep, most);
     }
     show_failing_scenarios(sweep);
+    show_further_failures(sweep);
 }
 
 static void put_kinds(const struct sweep *sweep) {
@@ -144,6 +160,18 @@ static void put_kinds(const struct sweep *sweep) {
     wg_html_table_end(&table, count > KINDS_SHOWN ? count - KINDS_SHOWN : 0);
 }
 
+/* The end of a run's item in the list of failures. */
+static void put_ways_to(const struct sweep *sweep, const struct wg_run_result *run) {
+    if (is_in_full(sweep, run)) {
+        wg_html(sweep->out, " (<a href=\"#%s\">details</a>)", anchor_of(run).text);
+    } else {
+        char *command = wg_page_command(sweep->page, run->scenario, &run->seed);
+        wg_html(sweep->out, "<code class=\"soft\">%s</code>", command);
+        free(command);
+    }
+    wg_html(sweep->out, "<code class=\"soft\">%s</code></li>\n", run->replay);
+}
+
 static void put_red_seeds(const struct sweep *sweep) {
     struct wg_runs runs = sweep->page->runs;
     wg_html(sweep->out,
@@ -156,26 +184,44 @@ static void put_red_seeds(const struct sweep *sweep) {
             struct wg_kind kind = {.violation = wg_finding_of(run).violation};
             wg_html(sweep->out, "<li>%s%s", wg_sentence(wg_kind_phrase(&kind).text).text,
                     run->retries_alike < run->retries ? " (flaky)" : "");
-            if (is_in_full(sweep, run)) {
-                wg_html(sweep->out, " (<a href=\"#%s\">details</a>)", anchor_of(run).text);
-            }
-            wg_html(sweep->out, "<code class=\"soft\">%s</code></li>\n", run->replay);
+            put_ways_to(sweep, run);
             shown++;
         }
     }
-    fputs("</ol>\n<p class=\"soft\">For the details of another run, use <code>waggle report</code> "
-          "with <code>--scenario</code> and <code>--seed</code>.</p>\n",
-          sweep->out);
+    fputs("</ol>\n", sweep->out);
+    if (sweep->red > sweep->in_full_count) {
+        wg_html(sweep->out,
+                "<p class=\"soft\">To get the details of a run on a page of its own, run its "
+                "<code>waggle report</code> command%s.</p>\n",
+                wg_page_command_place(sweep->page));
+    }
+}
+
+/* If the evidence has a gap, the note begins with it. */
+static struct wg_phrase result_of(struct wg_runs runs, struct text *note) {
+    struct wg_report report = {.runs = runs.all, .run_count = runs.count};
+    struct wg_report_totals totals = wg_report_count(&report);
+    if (totals.failed + totals.errors > 0) {
+        return wg_phrase("%s of %s failed", wg_count(totals.failed + totals.errors).text,
+                         wg_count(wg_runs_made(runs)).text);
+    }
+    struct wg_notices notices = wg_notices_of_report(&report);
+    enum wg_overview_verdict verdict = wg_verdict_with(&report, &notices);
+    const struct wg_notice *gap = wg_notices_first_gap(&notices);
+    if (gap != NULL && gap->text[0] != '\0') {
+        text_format(note, "%s: %s. ", wg_sentence(gap->label).text, gap->text);
+    }
+    wg_notices_done(&notices);
+    return verdict == WG_OVERVIEW_PASSED
+               ? wg_phrase("%s passed", wg_count(totals.passed).text)
+               : wg_phrase("%s", verdict == WG_OVERVIEW_INCOMPLETE ? "incomplete" : "not tested");
 }
 
 static void put_scenario(const struct wg_html_table *table, struct wg_runs runs) {
     struct wg_summary summary = wg_summary_of(runs.all, runs.count);
     const struct wg_result_retention *log = summary.largest;
     struct text note = {0};
-    uint32_t red = 0;
-    for (uint32_t i = 0; i < runs.count; i++) {
-        red += wg_run_is_red(&runs.all[i]);
-    }
+    struct wg_phrase result = result_of(runs, &note);
     for (uint32_t kind = 0; kind < WG_AVAILABILITY_FIGURES && summary.drawn == NULL; kind++) {
         const struct wg_distribution *all = &summary.availability.of[kind];
         if (all->worst.value > 0) {
@@ -209,14 +255,13 @@ static void put_scenario(const struct wg_html_table *table, struct wg_runs runs)
     if (summary.refusal != NULL) {
         text_format(&note, "%s", wg_sentence(wg_refusal_phrase(&summary).text).text);
     }
-    struct wg_phrase cells[] = {
-        wg_phrase("%s", summary.scenario),
-        wg_phrase("%u of %u", red, summary.runs),
-        wg_figure_range(&summary, WG_FIGURE_DELIVERED_AGAIN),
-        wg_figure_range(&summary, WG_FIGURE_STORED_TWICE),
-        wg_figure_range(&summary, WG_FIGURE_SKIPPED),
-        wg_figure_range(&summary, WG_FIGURE_LOST),
-        log == NULL ? wg_phrase("unknown") : wg_size(log->log_bytes_peak)};
+    struct wg_phrase cells[] = {wg_phrase("%s", summary.scenario),
+                                result,
+                                wg_figure_range(&summary, WG_FIGURE_DELIVERED_AGAIN),
+                                wg_figure_range(&summary, WG_FIGURE_STORED_TWICE),
+                                wg_figure_range(&summary, WG_FIGURE_SKIPPED),
+                                wg_figure_range(&summary, WG_FIGURE_LOST),
+                                log == NULL ? wg_phrase("unknown") : wg_size(log->log_bytes_peak)};
     wg_html_row(table, cells, text_terminate(&note));
     text_free(&note);
     wg_summary_done(&summary);
@@ -228,7 +273,7 @@ static void put_scenarios(const struct sweep *sweep) {
     wg_html_fold(sweep->out, "Results by scenario");
     fputs("<p class=\"soft\">The columns count the records of one run.</p>\n", sweep->out);
     struct wg_html_table table =
-        wg_html_table(sweep->out, "Scenario|>Failed|>Delivered again|>Stored twice|>Skipped|"
+        wg_html_table(sweep->out, "Scenario|>Result|>Delivered again|>Stored twice|>Skipped|"
                                   ">Lost|>Largest log");
     for (uint32_t i = 0; i < runs.count && shown < SCENARIOS_SHOWN; shown++) {
         struct wg_runs own = wg_runs_of(runs, runs.all[i].scenario);
@@ -262,11 +307,8 @@ static void put_runs(struct sweep *sweep) {
         wg_html(sweep->out, "<details%s id=\"%s\"><summary>%s</summary>\n", is_main ? " open" : "",
                 anchor_of(run).text,
                 wg_phrase("%s: %s, seed %" PRIu64, what, run->scenario, run->seed).text);
-        bool has_charts = wg_run_article(sweep->page, run, is_main, sweep->out);
+        wg_run_article(sweep->page, run, is_main, sweep->out);
         wg_html_fold_end(sweep->out);
-        if (!has_charts && sweep->kinds.count > 0 && sweep->kinds.all->seeds > 0) {
-            show_in_full(sweep, sweep->kinds.all->run); /* its files are more likely to be kept */
-        }
     }
     sweep->in_full_count = i; /* no link leads to the others */
 }
@@ -294,7 +336,7 @@ void wg_sweep_page(const struct wg_page *page, FILE *out) {
         put_red_seeds(&sweep);
         wg_html_fold_end(out);
     }
-    wg_sweep_spread(page->runs, sweep.scenarios, out);
+    wg_sweep_spread(page, sweep.scenarios, out);
     if (is_uniform && summary.runs > 0) {
         put_tables(&sweep, &summary);
     }

@@ -8,7 +8,7 @@
 /* But for the footer. */
 void wg_sweep_page(const struct wg_page *page, FILE *out);
 /* sweep_spread.c: a section for each of that many scenarios. */
-void wg_sweep_spread(struct wg_runs runs, uint32_t scenarios, FILE *out);
+void wg_sweep_spread(const struct wg_page *page, uint32_t scenarios, FILE *out);
 /* sweep_reached.c */
 void wg_sweep_reached(const struct wg_page *page, FILE *out);
 

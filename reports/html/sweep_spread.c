@@ -167,7 +167,8 @@ static bool duplicates_vary(struct wg_runs runs) {
     return again.least < again.most && !wg_scenarios_vary(&part);
 }
 
-void wg_sweep_spread(struct wg_runs runs, uint32_t scenarios, FILE *out) {
+void wg_sweep_spread(const struct wg_page *page, uint32_t scenarios, FILE *out) {
+    struct wg_runs runs = page->runs;
     uint32_t shown = 0;
     for (uint32_t i = 0; i < runs.count;) {
         struct wg_runs own = wg_runs_of(runs, runs.all[i].scenario);
@@ -180,8 +181,12 @@ void wg_sweep_spread(struct wg_runs runs, uint32_t scenarios, FILE *out) {
                                  scenarios == 1 && duplicates_vary(own));
         }
         if (ftell(out) > WG_PAGE_ROOM) {
-            fputs("<p class=\"soft\">For the distributions of the other scenarios, use "
-                  "<code>waggle report --scenario</code>.</p>\n", out);
+            char *command = wg_page_command(page, own.all->scenario, NULL);
+            wg_html(out,
+                    "<p class=\"soft\">For the distributions of the other scenarios, run a command "
+                    "such as <code>%s</code>%s.</p>\n",
+                    command, wg_page_command_place(page));
+            free(command);
             break;
         }
         if (scenarios == 1) {

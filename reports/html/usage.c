@@ -162,17 +162,23 @@ static void put_full_periods(const struct wg_run_view *view, int64_t broker) {
     }
 }
 
-static void put_disk(const struct wg_run_view *view, const json_t *row, struct wg_scale scale) {
+/* `level`: the peak of the fullest disk. */
+static void put_disk(const struct wg_run_view *view, const json_t *row, uint64_t level) {
+    const struct wg_usage *usage = view->run->usage;
+    uint64_t broker = wg_count_field(row, "broker");
+    uint64_t peak = broker < usage->broker_count ? usage->brokers[broker].disk.peak : 0;
+    struct wg_scale scale = {0, (double)level / 1024 * 1.15, WG_CHART_HEIGHT};
     struct wg_curve used = wg_view_curve(view, row, "used_kib");
     struct wg_curve log = wg_view_curve(view, row, "log_kib");
-    struct wg_phrase most =
-        wg_phrase("up to %s", wg_size((uint64_t)wg_curve_most(&used) << 10).text);
-    wg_view_row(view, wg_phrase("Disk %" PRId64, wg_int_field(row, "broker")).text, most.text,
-                scale.height, wg_phrase("disk use of %s", most.text).text);
+    struct wg_phrase most = wg_phrase("up to %s", wg_size(peak).text);
+    wg_view_row(view, wg_phrase("Disk %" PRIu64, broker).text, most.text, scale.height,
+                wg_phrase("disk use of %s", most.text).text);
     wg_chart_area(view->out, "mid", &used, scale);
     wg_chart_area(view->out, "idle", &log, scale);
+    wg_view_dim_added_load(view, scale.height);
     put_full_periods(view, wg_int_field(row, "broker"));
-    wg_chart_scale(view->out, scale, wg_size((uint64_t)scale.high << 10).text);
+    wg_chart_scale(view->out, scale, (double)level / 1024,
+                   peak == level ? wg_size(level).text : NULL);
     wg_view_row_end(view);
 }
 
@@ -191,16 +197,16 @@ static void put_disks(const struct wg_run_view *view, const json_t *disks) {
         wg_chart_key(view->out, "bad thick stroke",
                      wg_phrase("full: less than %s free", wg_size(usage->reserve_bytes).text).text);
     }
+    wg_view_added_load_key(view);
     fputs("</ul>\n", view->out);
     for (size_t i = 0; i < json_array_size(disks) && ftell(view->out) < WG_PAGE_ROOM; i++) {
-        put_disk(view, json_array_get(disks, i),
-                 (struct wg_scale){0, (double)peak / 1024 * 1.15, WG_CHART_HEIGHT});
+        put_disk(view, json_array_get(disks, i), peak);
     }
 }
 
 static void put_rejections(const struct wg_run_view *view) {
     struct wg_curve curve =
-        wg_view_curve(view, json_object_get(view->files.story, "requests"), "rejected");
+        wg_view_measured(view, json_object_get(view->files.story, "requests"), "rejected");
     struct wg_phrase most =
         wg_phrase("up to %s/s", wg_count((uint64_t)wg_curve_most(&curve)).text);
     wg_html(view->out, "<h3>%s.</h3>\n",
@@ -208,7 +214,8 @@ static void put_rejections(const struct wg_run_view *view) {
     wg_view_row(view, "Rejected", most.text, WG_CHART_HEIGHT, most.text);
     struct wg_scale scale = {0, wg_curve_most(&curve), WG_CHART_HEIGHT};
     wg_chart_area(view->out, "bad", &curve, scale);
-    wg_chart_scale(view->out, scale, wg_phrase("%s/s", wg_count((uint64_t)scale.high).text).text);
+    wg_chart_scale(view->out, scale, scale.high,
+                   wg_phrase("%s/s", wg_count((uint64_t)scale.high).text).text);
     wg_view_row_end(view);
 }
 

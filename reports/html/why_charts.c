@@ -107,7 +107,8 @@ static void put_curves(const struct wg_run_view *axis, size_t kind, const struct
         struct wg_phrase peak = most == 0 ? wg_phrase("none") : wg_phrase("up to %s", amount.text);
         wg_chart_row(axis->out, rows[i].label.text, peak.text, scale.height, peak.text);
         wg_chart_area(axis->out, i == 0 ? "ink" : "e0", &curve, scale);
-        wg_chart_scale(axis->out, scale, amount_of(kind, (uint64_t)scale.high).text);
+        wg_chart_scale(axis->out, scale, scale.high,
+                       most >= (uint64_t)scale.high ? amount.text : NULL);
         wg_chart_row_end(axis->out);
     }
     wg_view_axis(axis);

@@ -7,6 +7,7 @@
 #include "reports/findings/replay_line.h"
 #include "reports/figures/summary.h"
 #include "reports/result_parts.h"
+#include "reports/verdict/actions.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -120,10 +121,26 @@ static void add_recovery(struct wg_phrase *text, const struct wg_report *part,
     }
 }
 
+/* Whether these faults had no effect in any run. */
+static bool are_idle(const struct wg_report *part, const struct fault_group *faults) {
+    WG_FOR_RUNS(run, part->runs, part->run_count) {
+        for (uint32_t i = 0; run->availability && i < run->availability->recovery_count; i++) {
+            const struct wg_recovery *own = &run->availability->recoveries[i];
+            if ((faults == NULL || has_fault(faults, run->availability, i)) &&
+                wg_idle_fault_at(run, own->fault, own->at_ns) == NULL) {
+                return false;
+            }
+        }
+    }
+    return true;
+}
+
 static void add_outage(struct wg_overview *overview, const struct wg_report *part,
                        struct wg_phrase text, const struct fault_group *faults) {
     const struct wg_run_result *run = first_measured(part);
-    if (run->usage != NULL && run->usage->requests.sent > 0) {
+    if (are_idle(part, faults)) {
+        wg_phrase_add(&text, ": no effect");
+    } else if (run->usage != NULL && run->usage->requests.sent > 0) {
         struct wg_phrase recovery = {""};
         add_recovery(&recovery, part, faults, WG_OF_PROCESSING);
         if (run->export_count > 0) {

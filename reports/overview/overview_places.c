@@ -78,6 +78,20 @@ static struct wg_phrase describe(const struct wg_worst_place *worst) {
     return text;
 }
 
+/* A count of records is that of one exporter, whereas the headline adds them up. */
+static struct wg_phrase for_each(const struct wg_named_figure *figure,
+                                 const struct wg_worst_place *worst) {
+    const struct wg_run_result *run = worst->run;
+    uint32_t count = 0;
+    for (uint32_t i = 0; worst->exporters_tie && i < run->latency_count; i++) {
+        struct wg_place place = {worst->place.partition, -1, run->latencies[i].exporter};
+        count += wg_figure_at(figure, run, place).value == worst->value.value;
+    }
+    return count < 2                     ? (struct wg_phrase){""}
+           : count == run->latency_count ? wg_phrase(" for each exporter")
+                                         : wg_phrase(" for each of %u exporters", count);
+}
+
 static bool is_broken(const struct wg_report *part, const char *name) {
     WG_FOR_RUNS(run, part->runs, part->run_count) {
         for (uint32_t i = 0; i < run->limit_count; i++) {
@@ -125,8 +139,10 @@ void wg_add_places(struct wg_overview *overview, const struct wg_report *part) {
             listed++ >= PLACES_LISTED) {
             continue;
         }
-        wg_phrase_add(&text, "%s%s: %s%s", listed > 1 ? "; " : "", wg_limit_name(figure->name).text,
-                      wg_short_amount(figure->unit, worst.value).text, place.text);
+        wg_phrase_add(&text, "%s%s: %s%s%s", listed > 1 ? "; " : "",
+                      wg_limit_name(figure->name).text,
+                      wg_short_amount(figure->unit, worst.value).text,
+                      for_each(figure, &worst).text, place.text);
         if (part->run_count > 1) {
             wg_phrase_add(&text, " (seed %" PRIu64 ")", worst.run->seed);
         }

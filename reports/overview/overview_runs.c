@@ -324,10 +324,11 @@ static void add_passed_scenario(struct wg_overview *overview, const struct wg_re
     struct answer answer = answer_of_pass(part);
     add_clause(&answer.first, "; ", wg_notices_clauses(&notices, NULL).text);
     add_clause(&answer.first, "; ", answer.rest.text);
-    const char *label = wg_notices_first_gap(&notices) != NULL ? "incomplete" : "passed";
-    wg_overview_add(overview, WG_ROW_LIMIT_HELD, label, "%s: %s", subject_of(part, 0).text,
+    bool has_gap = wg_notices_first_gap(&notices) != NULL;
+    wg_overview_add(overview, has_gap ? WG_ROW_NOT_CHECKED : WG_ROW_LIMIT_HELD,
+                    has_gap ? "incomplete" : "passed", "%s: %s", subject_of(part, 0).text,
                     answer.first.text)
-        ->priority++;
+        ->priority = WG_ROW_PRIORITY(WG_ROW_LIMIT_HELD) + 1;
     wg_notices_done(&notices);
     wg_add_held_limits(overview, part);
 }

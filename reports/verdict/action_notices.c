@@ -152,7 +152,8 @@ static void add_idle_fault(struct wg_notices *notices, const struct wg_run_resul
         add_gap(notices, notice, NULL);
     } else {
         notice.remedy = idle_fault_remedy(tally.action->name);
-        add_gap(notices, notice, wg_phrase("%s hit nothing", name.text).text);
+        struct wg_phrase detail = wg_idle_fault_detail(tally.action);
+        add_gap(notices, notice, wg_phrase("%s hit nothing%s", name.text, detail.text).text);
     }
 }
 

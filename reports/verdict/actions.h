@@ -3,6 +3,7 @@
 #ifndef WG_REPORTS_ACTIONS_H
 #define WG_REPORTS_ACTIONS_H
 
+#include "reports/phrase.h"
 #include "reports/result.h"
 
 struct json_t;
@@ -26,12 +27,23 @@ enum wg_load {
     WG_LOADS
 };
 
+/* Why a fault that was injected had no effect. */
+enum wg_idle_reason {
+    WG_IDLE_UNEXPLAINED,
+    WG_IDLE_BROKER_DOWN,
+    WG_IDLE_UNUSED_TARGET,
+    WG_IDLE_OTHER_STORAGE,
+    WG_IDLE_REASONS
+};
+
 struct wg_action {
     enum wg_action_kind kind;
     const char *name; /* "broker.kill", "restoreBackup" */
     uint32_t number;  /* of a fault, step or workload in its list, from 1; otherwise 0 */
     int64_t at_ns, for_ns;
     bool acted;
+    uint32_t line; /* of a fault that has not acted (scenario_line.h), or 0 */
+    enum wg_idle_reason idle_reason;
     bool was_skipped; /* it was never injected, or never due */
     bool is_optional; /* the scenario tolerates `fault-target`, or only chance was against it */
     enum wg_load load;
@@ -43,6 +55,13 @@ struct wg_action {
 void wg_action_add(struct wg_run_result *run, struct wg_action action);
 /* The first of that kind, or NULL. */
 const struct wg_action *wg_action_find(const struct wg_run_result *run, enum wg_action_kind kind);
+
+/* The listed fault of that kind which began then and had no effect; NULL if there is none, or if
+ * one that began with it had an effect. */
+const struct wg_action *wg_idle_fault_at(const struct wg_run_result *run, const char *name,
+                                         int64_t at_ns);
+/* " (line 9): its broker was already down", or as much of that as is known. */
+struct wg_phrase wg_idle_fault_detail(const struct wg_action *fault);
 
 /* A new reference. */
 struct json_t *wg_actions_to_json(const struct wg_run_result *run);

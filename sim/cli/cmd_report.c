@@ -17,7 +17,7 @@ struct arguments {
 };
 
 static const struct cli_option options[] = {
-    {"out", 'o', "FILE", "Output file; - for stdout (default: " WG_PAGE_FILE " in the last RUN)"},
+    {"out", 'o', "FILE", "Output file; - for stdout (default: a file in the last RUN)"},
     {"scenario", 0, "NAME", "Include only the runs of this scenario"},
     {"seed", 0, "S", "Include only the run with this seed"},
 };

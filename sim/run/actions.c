@@ -128,6 +128,19 @@ static bool can_reach_target(const struct sim_cluster *c, const struct wg_run_re
     return can_reach || !stores_elsewhere;
 }
 
+static enum wg_idle_reason idle_reason_of(const struct sim_cluster *c,
+                                          const struct wg_run_result *result,
+                                          const struct sim_fault_options *fault,
+                                          const struct sim_fault_span *span) {
+    if (!span->had_target) {
+        return WG_IDLE_UNUSED_TARGET;
+    }
+    if (span->had_no_process && sim_fault_row(fault->kind)->targets == SIM_TARGETS_BROKER) {
+        return WG_IDLE_BROKER_DOWN;
+    }
+    return can_reach_target(c, result, fault) ? WG_IDLE_UNEXPLAINED : WG_IDLE_OTHER_STORAGE;
+}
+
 static void add_faults(const struct sim_cluster *c, struct wg_run_result *result) {
     for (uint32_t i = 0; i < c->scenario->fault_count; i++) {
         const struct sim_fault_options *fault = &c->scenario->faults[i];
@@ -144,6 +157,10 @@ static void add_faults(const struct sim_cluster *c, struct wg_run_result *result
         if (span.has_begun) {
             set_period(c, &action, span.from - c->t0, span.until - c->t0);
             action.began_between_bursts = begins_between_bursts(c, fault, action.at_ns);
+        }
+        if (span.has_begun && !action.acted) {
+            action.line = fault->line;
+            action.idle_reason = idle_reason_of(c, result, fault, &span);
         }
         add(c, result, action, fault->idle_cluster == 0);
     }

@@ -25,6 +25,7 @@
 #include "sim/sweep/sweep_comparison.h"
 
 #include <errno.h>
+#include <inttypes.h>
 #include <jansson.h>
 #include <libgen.h>
 #include <limits.h>
@@ -205,11 +206,16 @@ static struct wg_page page_of(const char *version, struct wg_runs runs, void *ru
                             .ctx = run_dir};
 }
 
+/* The files of a merged run directory do not depend on its name. */
+static bool may_name_run_dir(const struct cli_page_request *request, const char *run_dir) {
+    return request->out != NULL || request->earlier_count > 0 ||
+           !cli_is_merged(&cli_sweep_format, run_dir);
+}
+
 /* Drops the runs that were not asked for, and marks those that were shrunk. */
 static void select_runs(const struct cli_page_request *request, const char *run_dir,
                         struct wg_result_file *file) {
-    /* The files of a merged run directory do not depend on its name. */
-    bool names_run_dir = request->out != NULL || !cli_is_merged(&cli_sweep_format, run_dir);
+    bool names_run_dir = may_name_run_dir(request, run_dir);
     uint32_t kept = 0;
     for (uint32_t i = 0; i < file->run_count; i++) {
         struct wg_run_result run = file->runs[i];
@@ -313,6 +319,24 @@ static int show_card(const struct cli_page_request *request) {
     return status;
 }
 
+/* Without --out. A selection of runs has a name of its own. To be freed. */
+static char *path_beside_results(const struct cli_page_request *request, const char *run_dir) {
+    if (request->scenario == NULL && request->seed == NULL) {
+        return cli_text("%s/" WG_PAGE_FILE, run_dir);
+    }
+    struct wg_phrase name = wg_phrase("report");
+    if (request->scenario != NULL) {
+        wg_phrase_add(&name, "-%s", request->scenario);
+    }
+    if (request->seed != NULL) {
+        wg_phrase_add(&name, "-seed-%" PRIu64, *request->seed);
+    }
+    for (char *slash; (slash = strchr(name.text, '/')) != NULL;) { /* in damaged results */
+        *slash = '-';
+    }
+    return cli_text("%s/%s.html", run_dir, name.text);
+}
+
 static int render(const struct cli_page_request *request, const struct wg_page *page,
                   const char *run_dir) {
     char *text = NULL;
@@ -321,7 +345,7 @@ static int render(const struct cli_page_request *request, const struct wg_page *
     wg_page_write(page, memory);
     fclose(memory);
     char *path =
-        request->out != NULL ? cli_text("%s", request->out) : cli_text("%s/" WG_PAGE_FILE, run_dir);
+        request->out != NULL ? cli_text("%s", request->out) : path_beside_results(request, run_dir);
     int status = cli_page_put(path, text, len);
     if (status == CLI_OK) {
         announce(request, path);
@@ -331,26 +355,45 @@ static int render(const struct cli_page_request *request, const struct wg_page *
     return status;
 }
 
+/* With each sweep that the request names, the newest first. */
+static int render_comparisons(const struct cli_page_request *request, struct wg_page page,
+                              const struct wg_result_file *file, const struct earlier *earlier,
+                              const char *run_dir) {
+    uint32_t count = request->earlier_count;
+    struct wg_comparison *all = sim_must_zeros(count * sizeof *all);
+    struct wg_page_comparison *named = sim_must_zeros(count * sizeof *named);
+    for (uint32_t i = 0; i < count; i++) {
+        const char *paths[] = {request->earlier[count - 1 - i], request->run};
+        const struct wg_result_file files[] = {earlier->files[count - 1 - i], *file};
+        all[i] = cli_compare_sweeps(paths, files, request->scenario, (struct wg_renamings){});
+        named[i] = (struct wg_page_comparison){paths[0], &all[i]};
+    }
+    page.comparisons = named;
+    page.comparison_count = count;
+    int status = render(request, &page, run_dir);
+    for (uint32_t i = 0; i < count; i++) {
+        wg_comparison_done(&all[i]);
+    }
+    free(named);
+    free(all);
+    return status;
+}
+
 static int render_results(const struct cli_page_request *request, const struct wg_result_file *file,
                           const struct earlier *earlier, char *run_dir) {
     struct wg_runs runs = {file->runs, file->run_count};
     struct borrowed before = runs_before(runs, earlier);
     struct wg_page page = page_of(file->version, runs, run_dir);
-    struct wg_comparison comparison = {0};
-    json_t *variation = NULL;
+    bool compares = request->seed == NULL && request->earlier_count > 0;
+    bool is_whole = request->seed == NULL && request->scenario == NULL;
+    json_t *variation = is_whole && !compares ? cli_variation_of(run_dir) : NULL;
+    page.source = may_name_run_dir(request, run_dir) ? request->run : NULL;
     page.before = (struct wg_runs){before.all, before.count};
     page.reached = file->reached;
     page.unmet = file->unmet;
-    if (request->seed == NULL && request->earlier_count > 0) {
-        const char *paths[] = {request->earlier[request->earlier_count - 1], request->run};
-        const struct wg_result_file files[] = {earlier->files[request->earlier_count - 1], *file};
-        comparison = cli_compare_sweeps(paths, files, request->scenario, (struct wg_renamings){});
-        page.comparison = &comparison;
-    } else if (request->seed == NULL && request->scenario == NULL) {
-        page.variation = variation = cli_variation_of(run_dir);
-    }
-    int status = render(request, &page, run_dir);
-    wg_comparison_done(&comparison);
+    page.variation = variation;
+    int status = compares ? render_comparisons(request, page, file, earlier, run_dir)
+                          : render(request, &page, run_dir);
     json_decref(variation);
     free(before.all);
     return status;
@@ -368,8 +411,8 @@ static int exit_code_of(const struct wg_result_file *file, const char *run_dir) 
     return status;
 }
 
-static bool claim_page(const char *folder) {
-    char *path = cli_text("%s/" WG_PAGE_FILE, folder);
+static bool claim_page(const struct cli_page_request *request, const char *folder) {
+    char *path = path_beside_results(request, folder);
     bool good = cli_out_folder_open(folder) && sim_own_claim(path);
     free(path);
     return good;
@@ -395,7 +438,7 @@ int cli_page_write(const struct cli_page_request *request) {
         fprintf(stderr, "waggle: %s has no such run\n", request->run);
         status = CLI_NOTHING;
     }
-    if (status == CLI_OK && request->out == NULL && !claim_page(run_dir)) {
+    if (status == CLI_OK && request->out == NULL && !claim_page(request, run_dir)) {
         status = CLI_USAGE;
     }
     if (status == CLI_OK) {

@@ -5,6 +5,8 @@
 
 #include "reports/report.h"
 
+/* Matches the pages of selected runs, which lie beside the sweep's WG_PAGE_FILE. */
+#define CLI_SELECTION_PAGES "report-*.html"
 #define CLI_CARD_FILE "card.html"
 #define CLI_CARD_SUMMARY_FILE "card-summary.txt"
 
@@ -15,7 +17,7 @@ struct cli_page_request {
     uint32_t earlier_count;
     const char *scenario; /* only this one; NULL = all */
     const uint64_t *seed; /* likewise */
-    const char *out;      /* "-" = stdout; NULL = WG_PAGE_FILE beside the results */
+    const char *out;      /* "-" = stdout; NULL = beside the results */
     bool says_where;      /* on stdout; without `out`, a browser may open it too */
 };
 

@@ -10,6 +10,7 @@
 #include "sim/scenario/scenario_dump.h"
 #include "sim/sweep/earlier_output.h"
 #include "sim/sweep/masked_files.h"
+#include "sim/sweep/report_page.h"
 #include "sim/sweep/run_dir.h"
 #include "sim/sweep/sweep_ledger.h"
 
@@ -187,6 +188,17 @@ static bool claim_copy(const char *folder, const struct sim_scenario *scenario) 
     return good;
 }
 
+/* They show runs of an earlier sweep. */
+static void discard_selection_pages(const char *folder) {
+    struct sim_listing files = sim_list_folder(folder, SIM_BY_BYTES);
+    for (size_t i = 0; i < files.count; i++) {
+        if (fnmatch(CLI_SELECTION_PAGES, files.names[i], 0) == 0) {
+            sim_own_discard(files.names[i]);
+        }
+    }
+    free((void *)files.names);
+}
+
 bool cli_run_dir_claim(const char *folder, const struct cli_selection *selection,
                        const struct cli_run_arguments *arguments) {
     has_begun = true;
@@ -210,6 +222,7 @@ bool cli_run_dir_claim(const char *folder, const struct cli_selection *selection
     }
     if (good) {
         cli_out_folder_drop_previous(result_names);
+        discard_selection_pages(folder);
     }
     return good;
 }

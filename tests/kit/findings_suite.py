@@ -1,6 +1,7 @@
 """A failure is shrunk before it is explained, and cases with one cause are one finding."""
 
 import json
+import re
 
 import pytest
 import python_targets
@@ -32,6 +33,12 @@ class Findings(Bench):
         self.assertRegex(page, "(?s)Broker 0 was killed.*>open, on broker 0<.*>acknowledges ")
         self.assertEqual(page.count("Its timeline"), 2)
         self.assertNotIn('href="runs/', page)
+        self.assertEqual(re.findall('<details id="([^"]+)"', page), ["kill", "odd-texts"])
+        links = re.findall('<a href="#([^"]+)">([^<]+)', page)  # of the summary, then of the cases
+        own = [("kill", "kill"), ("odd-texts", "odd-texts")]
+        self.assertEqual(links[:2], own)
+        self.assertCountEqual(links[2:], [*own, ("kill", "metadata-round-trip")])
+        self.assertIn(found["kill"]["repeat"].split()[2], page.split('<details id="')[1])
 
     @pytest.mark.slow
     def test_advice_on_values_is_left_out_if_they_do_not_matter(self):

@@ -90,6 +90,12 @@ class Browser:
         assert "exceptionDetails" not in answer, answer
         return answer["result"].get("value")
 
+    def wait_for(self, condition):
+        deadline = time.monotonic() + 30
+        while not self.value(condition):
+            assert time.monotonic() < deadline, condition
+            time.sleep(0.05)
+
     def picture(self, top, height):
         clip = {"x": 0, "y": top, "width": self.value("innerWidth"), "height": height, "scale": 1}
         shot = self.call("Page.captureScreenshot", clip=clip, captureBeyondViewport=True)

@@ -1,6 +1,7 @@
 """Pages in Chromium, at the width of a desktop and of a phone, light and dark."""
 
 import json
+import re
 import shutil
 
 import cases
@@ -24,6 +25,7 @@ LOOK = """(() => {
     empty: all('svg[role=img]').filter(svg => box(svg).width < 200 || !svg.getBBox().width).length,
     sideways: all(innerWidth > 640 ? 'html, .table' : 'html')
       .filter(e => e.scrollWidth > e.clientWidth).map(e => e.innerText),
+    unreachable: all('.table').filter(e => e.getAttribute('tabindex') !== '0').length,
     hidden: all('td').filter(cell => cell.innerText && !box(cell).width).map(e => e.innerText),
     cut: labels.filter(l => l[1].left < 0 || l[1].right > innerWidth).map(l => l[0]),
     crowded: labels.filter(a => labels.some(b => a !== b && meet(a[1], b[1]))).map(l => l[0]),
@@ -32,6 +34,7 @@ LOOK = """(() => {
       .concat(all('svg text').map(e => colour(e, 'fill'))),
   };
 })()"""
+IS_IN_VIEW = "e => Math.abs(e.getBoundingClientRect().top - innerHeight / 2) <= innerHeight / 2"
 
 
 def contrast(*colours):
@@ -50,7 +53,7 @@ class InChromium(Case):
                 browser.show(width, scheme)
                 seen = browser.value(LOOK)
                 self.assertGreaterEqual(seen["charts"], charts)
-                flaws = ("empty", "sideways", "hidden", "cut", "crowded")
+                flaws = ("empty", "sideways", "unreachable", "hidden", "cut", "crowded")
                 self.assertEqual({key: seen[key] for key in flaws if seen[key]}, {})
                 self.assertEqual(seen["paper"][0] < 128, scheme == "dark")
                 self.assertGreater(min(contrast(ink, seen["paper"]) for ink in seen["inks"]), 4.5)
@@ -90,6 +93,50 @@ class InChromium(Case):
             colours = browser.value(f"{keys}.map(path => getComputedStyle(path).stroke)")
             self.assertEqual(len(set(colours)), len(names))
             self.assertGreater(browser.value("document.querySelectorAll('text.top').length"), 6)
+
+    def test_long_names_links_and_the_way_back(self):
+        name = "n" * 64
+        for number in range(2):
+            scenario = {
+                "apiVersion": "waggle/v1alpha1",
+                "name": f"{name}{number}",
+                "workload": [{"process": "one-task", "rate": "1/s", "until": "10s"}],
+                "exporters": [{"id": name, "type": "recorder"}],
+                "faults": [{"at": "2s", "fault": "sink.down", "for": "5s"}],
+                "expect": [{"that": "figure", "name": "timeUntilStored", "max": "1s"}],
+                "verify": "brief",
+            }
+            self.write(f"all/{number}.yaml", json.dumps(scenario))
+        self.waggle("run", "all", "--seeds", 2, "--out", "out", codes=(1,))
+        with Browser(CHROMIUM) as browser:
+            browser.show(390, "dark")
+            browser.open(self.folder / "out/report.html")
+            browser.value(
+                "link = document.querySelector('.seeds a'); link.closest('details').open = true;"
+                "run = document.querySelector(link.hash); link.scrollIntoView()"
+            )
+            self.assertTrue(browser.value("link.click(); run.open"))
+            self.assertTrue(browser.value("run.open = false; link.click(); run.open"))
+            browser.wait_for("link.getBoundingClientRect().top > innerHeight")
+            browser.value("history.back()")
+            browser.wait_for(f"!location.hash && ({IS_IN_VIEW})(link)")
+            seen = browser.value(LOOK)
+            self.assertEqual((seen["sideways"], seen["unreachable"]), ([], 0))
+            band = browser.value("getComputedStyle(document.querySelector('rect.band')).fill")
+            self.assertGreater(contrast(map(int, re.findall(r"\d+", band)), seen["paper"]), 1.5)
+
+    def test_estimates_of_several_values_on_a_phone(self):
+        estimate = "capacity", ROOT / "docs/examples/failover.yaml", "--outage", "10m"
+        vary = "--vary", "cluster.disk.size=1GiB,2GiB"
+        self.waggle(*estimate, *vary, "--reporter", "html=page.html")
+        with Browser(CHROMIUM) as browser:
+            browser.show(390, "light")
+            browser.open(self.folder / "page.html")
+            cells = "[...document.querySelectorAll('[data-label=\"disk size needed\"]')]"
+            edges = browser.value(f"{cells}.map(cell => cell.getBoundingClientRect().right)")
+            self.assertEqual([0 < edge <= 390 for edge in edges], [True, True])
+            notes = browser.value("document.querySelector('.notes').innerText")
+            self.assertEqual(notes.count("The export rate is a typical one"), 1)
 
     @pytest.mark.costly
     def test_pages(self):

@@ -57,6 +57,19 @@ bool kit_result_is_finding(const struct kit_card *card, const struct kit_case_re
     return is_first;
 }
 
+const struct kit_case_result *kit_finding_of(const struct kit_card *card,
+                                             const struct kit_case_result *result) {
+    if (result->verdict != WG_FAILED && result->verdict != WG_ERROR) {
+        return NULL;
+    }
+    for (const struct kit_case_result *each = card->results; each < result; each++) {
+        if (has_same_cause(each, result) && kit_result_is_finding(card, each)) {
+            return each;
+        }
+    }
+    return kit_result_is_finding(card, result) ? result : NULL;
+}
+
 struct kit_card_totals kit_card_totals(const struct kit_card *card) {
     struct kit_card_totals totals = {0};
     for (const struct kit_case_result *result = card->results; result < card->results + card->count;

@@ -34,6 +34,9 @@ bool kit_result_is_rejected(const struct kit_case_result *result);
 bool kit_results_read_alike(const struct kit_case_result *a, const struct kit_case_result *b);
 /* Whether it is the first case that fails, or ends in an error, for its cause. */
 bool kit_result_is_finding(const struct kit_card *card, const struct kit_case_result *result);
+/* The case that stands for the finding to which this one belongs; NULL if it has not failed. */
+const struct kit_case_result *kit_finding_of(const struct kit_card *card,
+                                             const struct kit_case_result *result);
 /* Its name, and those of the later cases with the same cause. To be freed. */
 char *kit_result_group(const struct kit_card *card, const struct kit_case_result *result,
                        uint32_t *ret_count);

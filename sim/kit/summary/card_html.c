@@ -18,8 +18,22 @@
 
 enum { LONGEST_SCENARIO = 256 << 10 };
 
-static void put_summary(const struct kit_card *card, FILE *out) {
-    struct wg_overview summary = kit_card_summary(card, NULL);
+static void put_links_to_findings(const struct kit_card *card, FILE *out) {
+    fputs("<dl class=\"overview\">\n", out);
+    for (uint32_t i = 0, number = 0; i < card->count; i++) {
+        const struct kit_case_result *result = &card->results[i];
+        if (kit_result_is_finding(card, result)) {
+            char *headline = kit_story_headline(&card->naming, result);
+            wg_html(out, "<dt class=\"bad\">finding %u</dt><dd><a href=\"#%s\">%s</a>: %-s</dd>\n",
+                    ++number, result->name, result->name, headline);
+            free(headline);
+        }
+    }
+    fputs("</dl>\n", out);
+}
+
+static void put_summary(const struct kit_card *card, bool is_folded, FILE *out) {
+    struct wg_overview summary = kit_card_outline(card);
     wg_html(out, "<p class=\"meta\">Report card · %s · Zeebe %s · %s · %s</p>\n", card->naming.name,
             card->zeebe_version, card->extent, wg_phrase("seed %" PRIu64, card->seed).text);
     wg_html_overview_headline(&summary, "h1", out);
@@ -28,6 +42,9 @@ static void put_summary(const struct kit_card *card, FILE *out) {
         "<p class=\"setup\">Each test case ran the exporter in a simulation of Camunda %s, with "
         "its own load and faults.</p>\n",
         card->zeebe_version);
+    if (is_folded) {
+        put_links_to_findings(card, out);
+    }
     wg_html_overview_rows(&summary, out);
     wg_overview_done(&summary);
 }
@@ -54,12 +71,23 @@ static void put_entry(const char *term, const char *text, FILE *out) {
     wg_html(out, "<dt>%s</dt><dd>%s</dd>\n", term, text);
 }
 
-/* `text` is a message of a run. */
-static void put_message(const struct kit_card *card, const char *term, const char *text,
-                        FILE *out) {
+/* About the record that the summary follows, which need not be the first that broke the rule. To
+ * be freed. */
+static char *what_happened(const struct kit_card *card, const struct kit_case_result *result) {
+    const struct wg_result_violation *violation = kit_result_violation(result);
+    struct wg_damaged_record record = kit_result_record(result);
+    if (record.position == 0 || violation->position == 0 || wg_names_record(violation, record)) {
+        return kit_with_name(&card->naming, result->happened);
+    }
+    char *text =
+        record.violation != violation
+            ? cli_text("%s (blame: %s): %s", violation->invariant, violation->blame,
+                       record.violation->message)
+            : cli_text("%s (blame: %s): record %" PRId64 " of partition %u is the first it damaged",
+                       violation->invariant, violation->blame, record.position, record.partition);
     char *named = kit_with_name(&card->naming, text);
-    put_entry(term, named, out);
-    free(named);
+    free(text);
+    return named;
 }
 
 static void put_situation(const struct kit_card *card, const struct kit_case_result *result,
@@ -127,7 +155,9 @@ static void put_evidence(const struct kit_card *card, const struct kit_case_resu
     if (result->cause.steps.handler != NULL) {
         put_entry("Handler", result->cause.steps.handler, out);
     }
-    put_message(card, "Happened", result->happened, out);
+    char *happened = what_happened(card, result);
+    put_entry("Happened", happened, out);
+    free(happened);
     if (result->printed != NULL) {
         put_entry("Printed", result->printed, out);
     }
@@ -141,7 +171,6 @@ static void put_evidence(const struct kit_card *card, const struct kit_case_resu
 static void put_finding(const struct kit_card *card, const struct kit_case_result *result,
                         FILE *out) {
     char *headline = kit_story_headline(&card->naming, result);
-    wg_html(out, "<h2 id=\"%s\">What happened in %s</h2>\n", result->name, result->name);
     kit_steps_html(&result->cause.steps, &card->naming, headline, out);
     fputs("<dl class=\"news apart\">\n", out);
     put_situation(card, result, out);
@@ -160,6 +189,19 @@ static void put_finding(const struct kit_card *card, const struct kit_case_resul
     free(headline);
 }
 
+/* With its rows, for which the summary has only a link. */
+static void put_folded_finding(const struct kit_card *card, const struct kit_case_result *result,
+                               uint32_t number, FILE *out) {
+    struct wg_overview summary = kit_case_summary(card, result);
+    wg_html(out, "<details id=\"%s\"><summary>Finding %u: %s</summary>\n<h2>%-s.</h2>\n",
+            result->name, number, result->name, summary.answer);
+    wg_html_overview_rows(&summary, out);
+    wg_html(out, "<h2>What happened in %s</h2>\n", result->name);
+    put_finding(card, result, out);
+    wg_html_fold_end(out);
+    wg_overview_done(&summary);
+}
+
 static void put_model(const struct kit_card *card, FILE *out) {
     json_t *lines = kit_card_model(card);
     for (size_t i = 0; i < json_array_size(lines); i++) {
@@ -170,26 +212,38 @@ static void put_model(const struct kit_card *card, FILE *out) {
     json_decref(lines);
 }
 
-static void put_cases(const struct kit_card *card, FILE *out) {
+static void put_case_row(const struct kit_card *card, const struct kit_case_result *result,
+                         FILE *out) {
+    const struct kit_case_result *finding = kit_finding_of(card, result);
+    bool failed = result->verdict == WG_FAILED || result->verdict == WG_ERROR;
+    char *happened = what_happened(card, result);
+    wg_html(out, "<tr><td class=\"%s\">%s</td><td>", failed ? "bad" : "", kit_result_word(result));
+    if (finding != NULL) {
+        wg_html(out, "<a href=\"#%s\">%s</a>", finding->name, result->name);
+    } else {
+        wg_html(out, "%s", result->name);
+    }
+    wg_html(out, "</td><td>%s<br><span class=\"soft\">%s", result->expected, happened);
+    free(happened);
+    if (result->option != NULL) {
+        wg_html(out, "; use <code>%s</code>", result->option);
+    }
+    fputs("</span></td></tr>\n", out);
+}
+
+static void put_cases(const struct kit_card *card, bool is_folded, FILE *out) {
     fputs("<h2>All test cases</h2>\n", out);
     put_tiles(kit_card_totals(card), out);
-    fputs("<div class=\"table\"><table class=\"cases\">\n"
+    wg_html_fold_or_open(out, "The result of each case", !is_folded);
+    fputs(WG_HTML_SCROLLER
+          "<table class=\"cases\">\n"
           "<thead><tr><th>Result</th><th>Case</th><th>The exporter ...</th></tr></thead>\n",
           out);
-    for (const struct kit_case_result *result = card->results; result < card->results + card->count;
-         result++) {
-        bool failed = result->verdict == WG_FAILED || result->verdict == WG_ERROR;
-        char *happened = kit_with_name(&card->naming, result->happened);
-        wg_html(out, "<tr><td class=\"%s\">%s</td><td>%s</td><td>%s<br><span class=\"soft\">%s",
-                failed ? "bad" : "", kit_result_word(result), result->name, result->expected,
-                happened);
-        free(happened);
-        if (result->option != NULL) {
-            wg_html(out, "; use <code>%s</code>", result->option);
-        }
-        fputs("</span></td></tr>\n", out);
+    for (uint32_t i = 0; i < card->count; i++) {
+        put_case_row(card, &card->results[i], out);
     }
     fputs("</table></div>\n", out);
+    wg_html_fold_end(out);
     if (card->left_out.len > 0) {
         char *names = cli_text("%.*s", (int)card->left_out.len - 1, card->left_out.ptr + 1);
         wg_html(out, "<p class=\"apart\">This card leaves out%s.</p>\n", names);
@@ -199,10 +253,14 @@ static void put_cases(const struct kit_card *card, FILE *out) {
 
 void kit_card_html(const struct kit_card *card, FILE *out) {
     wg_html_begin(out, wg_phrase("Report card of %s", card->naming.name).text);
-    put_summary(card, out);
-    for (const struct kit_case_result *result = card->results; result < card->results + card->count;
-         result++) {
-        if (kit_result_is_finding(card, result)) {
+    bool is_folded = kit_card_totals(card).findings > 1;
+    put_summary(card, is_folded, out);
+    for (uint32_t i = 0, number = 0; i < card->count; i++) {
+        const struct kit_case_result *result = &card->results[i];
+        if (kit_result_is_finding(card, result) && is_folded) {
+            put_folded_finding(card, result, ++number, out);
+        } else if (kit_result_is_finding(card, result)) {
+            wg_html(out, "<h2 id=\"%s\">What happened in %s</h2>\n", result->name, result->name);
             put_finding(card, result, out);
         }
     }
@@ -210,6 +268,6 @@ void kit_card_html(const struct kit_card *card, FILE *out) {
         put_model(card, out);
     }
     kit_coverage_html(card->coverage, out);
-    put_cases(card, out);
+    put_cases(card, is_folded, out);
     wg_html_end(out, "waggle " CLI_VERSION);
 }

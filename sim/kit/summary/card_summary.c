@@ -114,7 +114,7 @@ static void add_finding(struct wg_overview *summary, const struct kit_card *card
 }
 
 static void describe_findings(struct wg_overview *summary, const struct kit_card *card,
-                              struct kit_card_totals totals) {
+                              struct kit_card_totals totals, bool has_stories) {
     uint32_t number = 0;
     struct wg_phrase errors = {""}; /* their rows may not fit, or belong to a failure's finding */
     if (totals.errors > 0) {
@@ -127,7 +127,7 @@ static void describe_findings(struct wg_overview *summary, const struct kit_card
                              result->verdict == WG_FAILED ? errors.text : "");
             return;
         }
-        if (kit_result_is_finding(card, result)) {
+        if (kit_result_is_finding(card, result) && has_stories) {
             add_finding(summary, card, result, ++number);
         }
     }
@@ -292,7 +292,8 @@ static void add_skipped(struct wg_overview *summary, struct kit_card_totals tota
     }
 }
 
-struct wg_overview kit_card_summary(const struct kit_card *card, const char *page) {
+static struct wg_overview summarise(const struct kit_card *card, const char *page,
+                                    bool has_stories) {
     struct kit_card_totals totals = kit_card_totals(card);
     struct wg_notices notices = kit_card_notices(card);
     struct wg_unmet unmet = wg_unmet_of(&notices, card->requirements);
@@ -301,7 +302,7 @@ struct wg_overview kit_card_summary(const struct kit_card *card, const char *pag
     wg_overview_set_subject(&summary, "%s, Zeebe %s, %s%s", card->naming.name, card->zeebe_version,
                             card->extent, card->shard.text);
     if (totals.findings > 0) {
-        describe_findings(&summary, card, totals);
+        describe_findings(&summary, card, totals, has_stories);
     } else {
         describe_outcome(&summary, card, totals, wg_is_any_unmet(unmet));
         add_stored_twice(&summary, card);
@@ -328,4 +329,12 @@ struct wg_overview kit_card_summary(const struct kit_card *card, const char *pag
         wg_overview_add(&summary, WG_ROW_PAGE, "page", "%s", kit_coverage_short_path(page));
     }
     return summary;
+}
+
+struct wg_overview kit_card_summary(const struct kit_card *card, const char *page) {
+    return summarise(card, page, true);
+}
+
+struct wg_overview kit_card_outline(const struct kit_card *card) {
+    return summarise(card, NULL, false);
 }

@@ -7,6 +7,8 @@
 
 /* `page`: the path of the card's page, or NULL on that page itself. */
 struct wg_overview kit_card_summary(const struct kit_card *card, const char *page);
+/* The same, but several findings have no rows: kit_case_summary gives those of each. */
+struct wg_overview kit_card_outline(const struct kit_card *card);
 /* The same for one case that has failed or has ended in an error. */
 struct wg_overview kit_case_summary(const struct kit_card *card,
                                     const struct kit_case_result *result);

@@ -126,6 +126,7 @@ void sim_fault_span_begin(struct sim_cluster *c, const struct sim_fault_action *
     struct sim_fault_span *span = &c->faults->faults[action->entry - 1].span;
     if (!span->has_begun) {
         *span = (struct sim_fault_span){.has_begun = true,
+                                        .had_no_process = true,
                                         .from = c->now,
                                         .until = c->now,
                                         .effects_before = sim_fault_effects(c, action->kind)};
@@ -136,6 +137,8 @@ void sim_fault_span_begin(struct sim_cluster *c, const struct sim_fault_action *
     span->active += !is_momentary;
     span->until = is_momentary ? c->now : span->until;
     span->had_target |= is_in_use(c, action->node);
+    span->had_no_process &=
+        action->node < c->broker_count && c->brokers[action->node]->node == NULL;
     span->deliveries_before = names_exporters(action) ? work_of_exporters(c, action).deliveries : 0;
     note_sharing(c, action);
 }

@@ -16,6 +16,7 @@ struct sim_fault_span {
     uint64_t effects_before; /* of its kind */
     bool is_shared;          /* another fault of its kind was in force with it */
     bool had_target;         /* its broker had a replica, or its exporters had work */
+    bool had_no_process;     /* each of its brokers was down when it began */
     uint64_t deliveries_before; /* to its exporters */
     bool has_own_hit;           /* on an operation of an exporter */
     /* By exporter and partition: the sink's last record at its start, and the log's at its end. The

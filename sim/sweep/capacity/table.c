@@ -150,14 +150,60 @@ static struct wg_grid grid_of(const struct capacity_table *table) {
         add_doubts(notes, &table->answers[row]);
     }
     json_decref(columns);
-    wg_overview_add(notes, WG_ROW_ADVICE, "details",
-                    "for the ranges, assumptions and exact run of one row, use `--set` in place of "
-                    "`--vary`");
     return grid;
+}
+
+static void add_advice(struct wg_grid *grid, const char *missing) {
+    wg_overview_add(&grid->notes, WG_ROW_ADVICE, "details",
+                    "for the %s and exact run of one row, use `--set` in place of `--vary`",
+                    missing);
+}
+
+static bool has_note(const struct capacity_answer *answer, const struct capacity_note *note) {
+    for (uint32_t i = 0; i < answer->note_count; i++) {
+        if (strcmp(answer->notes[i].sentence.text, note->sentence.text) == 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* With the rows that have it, unless all do. Nothing if an earlier row has it. */
+static void put_note_of_rows(const struct capacity_table *table, uint32_t first,
+                             const struct capacity_note *note, FILE *out) {
+    struct wg_variation variation = variation_of(table);
+    struct wg_phrase labels = {""};
+    uint32_t count = 0;
+    for (uint32_t row = 0; row < table->count; row++) {
+        if (!has_note(&table->answers[row], note)) {
+            continue;
+        }
+        if (row < first) {
+            return;
+        }
+        wg_phrase_add(&labels, "%s%s", count++ > 0 ? "; " : "",
+                      wg_variation_label(&variation, row).text);
+    }
+    wg_html(out, count < table->count ? "<li><b>With %s:</b> " : "<li>", labels.text);
+    wg_html(out, "%-s<span class=\"soft\">%-s</span></li>\n", note->sentence.text,
+            capacity_effects_phrase(&table->answers[first], note).text);
+}
+
+static void put_notes_of_rows(const struct capacity_table *table, FILE *out) {
+    fputs("<h2>Assumptions and notes</h2>\n<p>The figures are extrapolated from short runs of a "
+          "simulated cluster under a constant load.</p>\n<ol class=\"notes\">\n",
+          out);
+    for (uint32_t row = 0; row < table->count; row++) {
+        for (uint32_t i = 0; i < table->answers[row].note_count && ftell(out) < WG_PAGE_ROOM; i++) {
+            put_note_of_rows(table, row, &table->answers[row].notes[i], out);
+        }
+    }
+    fputs("</ol>\n", out);
 }
 
 void capacity_print_table(const struct capacity_table *table, FILE *out) {
     struct wg_grid grid = grid_of(table);
+    add_advice(&grid, "ranges, assumptions");
     wg_overview_add(&grid.notes, WG_ROW_FIGURE, "simulated", "%s", setup_of(table).text);
     wg_grid_print(&grid, out);
     wg_grid_done(&grid);
@@ -167,7 +213,9 @@ void capacity_write_table_page(const struct capacity_table *table, const char *v
     struct wg_grid grid = grid_of(table);
     wg_html_begin(out, wg_phrase("Capacity estimates for %s", grid.notes.subject).text);
     wg_put_grid(&grid, setup_of(table).text, out);
+    add_advice(&grid, "ranges");
     wg_html_overview_rows(&grid.notes, out);
+    put_notes_of_rows(table, out);
     wg_html_end(out, wg_phrase("Waggle %s", version).text);
     wg_grid_done(&grid);
 }

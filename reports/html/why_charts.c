@@ -27,7 +27,7 @@ static struct wg_phrase label_of(const json_t *answer, const json_t *trial) {
     if (trial == json_object_get(answer, "without_any")) {
         return wg_phrase("Without any fault or step");
     }
-    return wg_phrase("Without %s", wg_why_trial_name(answer, trial).text);
+    return wg_sentence(wg_why_trial_condition(answer, trial).text);
 }
 
 static void put_bar(FILE *out, const json_t *answer, const json_t *holder, double most) {
@@ -43,8 +43,7 @@ static void put_bar(FILE *out, const json_t *answer, const json_t *holder, doubl
     wg_chart_row_end(out);
 }
 
-static void put_bars(FILE *out, const json_t *answer) {
-    const json_t *trials = json_object_get(answer, "without");
+static void put_bars(FILE *out, const json_t *answer, const json_t *trials) {
     uint64_t most = wg_count_field(answer, "value");
     size_t count = json_array_size(trials), shown = 0;
     for (size_t i = 0; i < count; i++) {
@@ -114,8 +113,8 @@ static void put_curves(const struct wg_run_view *axis, size_t kind, const struct
     wg_view_axis(axis);
 }
 
-static void put_courses(const struct wg_run_view *view, const json_t *answer) {
-    const json_t *trials = json_object_get(answer, "without");
+static void put_courses(const struct wg_run_view *view, const json_t *answer,
+                        const json_t *trials) {
     json_t *own = wg_why_curves(answer, view->files.story, view->files.timeline);
     struct row rows[1 + CAUSES_DRAWN] = {{wg_phrase(AS_IT_RAN), own}};
     uint32_t count = 1;
@@ -142,15 +141,18 @@ void wg_put_why_charts(const struct wg_run_view *view) {
     for (size_t i = 0; i < json_array_size(view->run->why) && ftell(view->out) < WG_PAGE_ROOM;
          i++) {
         const json_t *answer = json_array_get(view->run->why, i);
-        if (json_object_get(answer, "without") == NULL) {
+        json_t *trials = wg_why_trials(answer);
+        if (json_array_size(trials) == 0) {
+            json_decref(trials);
             continue;
         }
         wg_html(view->out,
-                "<h2>%s: the same run without each fault and step.</h2>\n"
+                "<h2>%s: the same run without each possible cause.</h2>\n"
                 "<div class=\"chart\" style=\"--gutter: min(15rem, 40vw)\">\n",
                 wg_sentence(wg_why_subject_phrase(answer, false).text).text);
-        put_bars(view->out, answer);
-        put_courses(view, answer);
+        put_bars(view->out, answer, trials);
+        put_courses(view, answer, trials);
+        json_decref(trials);
         fputs("</div>\n", view->out);
     }
 }

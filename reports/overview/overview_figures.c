@@ -381,7 +381,7 @@ static void add_waiting(struct wg_overview *overview, const struct wg_usage *usa
             }
         }
         if (is_first) {
-            add(overview, HELD_LOG, "blocked",
+            add(overview, WARNING, "blocked",
                 wg_phrase("%s waited for %s, and fell %s%s behind", names.text, first->waited_for,
                           count > 1 ? "up to " : "", wg_counted(most, "record").text));
         }

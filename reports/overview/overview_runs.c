@@ -297,7 +297,7 @@ static uint32_t describe_scenario(struct wg_overview *overview, const struct wg_
     } else {
         wg_overview_set_answer(overview, "%s", answer_of_pass(part).first.text);
     }
-    wg_add_why(overview, part);
+    wg_add_why(overview, part, stories == 0);
     wg_add_held_limits(overview, part);
     if (stories == 0) {
         wg_add_worst_moments(overview, part);
@@ -340,7 +340,7 @@ static uint32_t describe_scenarios(struct wg_overview *overview, const struct wg
         scenarios += completed_runs(&part) > 0;
         if (completed_runs(&part) > wg_report_count(&part).passed) {
             add_failures(overview, &part, false, &stories);
-            wg_add_why(overview, &part);
+            wg_add_why(overview, &part, false);
             failed++;
         }
     }
@@ -408,8 +408,9 @@ struct wg_overview wg_overview_of_runs(const struct wg_report *report) {
     uint32_t first_notice = 0;
     struct wg_phrase rest = {""};
     if (completed_runs(report) == 0) {
-        wg_overview_set_answer(&overview, "%s", report->run_count > 0 ? "no run was completed"
-                                                                      : "there was nothing to run");
+        wg_overview_set_answer(&overview, "%s",
+                               report->run_count > 0 ? "no run was completed"
+                                                     : "there was nothing to run");
     } else if (wg_table_part(report, 0) == report->run_count) {
         first_notice = describe_scenario(&overview, report);
         if (wg_report_count(report).passed == completed_runs(report)) {

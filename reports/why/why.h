@@ -1,4 +1,5 @@
-/* Why a figure is what it is, by experiment: its run is repeated without each fault and step.
+/* Why a figure is what it is, by experiment: its run is repeated without each fault and step, and
+ * without the settings that its scenario states.
  *
  * The answers about a run are its `why`, a JSON list that docs/reference/causes.md describes. They
  * are no part of results.json, which depends only on scenarios and seeds. */
@@ -37,6 +38,10 @@ struct wg_why_subjects wg_why_subjects_of(const struct wg_report *part, bool has
 /* Its value in any run of the scenario, at the subject's place. */
 struct wg_figure wg_why_value(const struct wg_why_subject *subject,
                               const struct wg_run_result *run);
+/* Whether it had a fault or step. */
+bool wg_why_was_disturbed(const struct wg_run_result *run);
+/* Whether the subject is not about that exporter, so that a run without it can be compared. */
+bool wg_why_is_other_exporter(const struct wg_why_subject *subject, const char *exporter);
 
 /* --- why_answer.c */
 
@@ -52,6 +57,20 @@ void wg_why_conclude(struct json_t *answer, const struct wg_why_subject *subject
 bool wg_why_needs_calm_trial(const struct json_t *answer);
 void wg_why_add_calm_trial(struct json_t *answer, const struct wg_why_subject *subject,
                            const struct wg_run_result *without);
+/* Afterwards: faults or steps cause it, alone or together. */
+bool wg_why_depends_on_faults(const struct json_t *answer);
+/* As wg_why_add_trial, for the answer's list `settings`. It is not yet marked as a cause. */
+void wg_why_add_setting_trial(struct json_t *answer, struct json_t *trial,
+                              const struct wg_why_subject *subject,
+                              const struct wg_run_result *without);
+/* Of such a trial: its effect is large, or is more than slight and meets the missed limit. */
+bool wg_why_is_cure(const struct json_t *trial, const struct wg_why_subject *subject);
+bool wg_why_is_unchanged(const struct json_t *trial, const struct wg_why_subject *subject);
+/* Whether the figure is more than slightly better in `after`. Either run may be NULL. */
+bool wg_why_is_better(const struct wg_why_subject *subject, const struct wg_run_result *before,
+                      const struct wg_run_result *after);
+/* A new list of all its trials: those of `settings`, and then those of `without`. */
+struct json_t *wg_why_trials(const struct json_t *answer);
 bool wg_why_is_cause(const struct json_t *trial);
 enum wg_unit wg_why_unit(const struct json_t *answer);
 /* The answers about all runs in one new list. */
@@ -69,8 +88,11 @@ struct wg_phrase wg_why_subject_phrase(const struct json_t *answer, bool is_wors
 struct wg_phrase wg_why_amount(const struct json_t *answer, const struct json_t *holder);
 /* "broker.kill", with as much detail as tells it from the other trials. */
 struct wg_phrase wg_why_trial_name(const struct json_t *answer, const struct json_t *trial);
-/* The rows `why`, for the runs of one scenario. */
-void wg_add_why(struct wg_overview *overview, const struct wg_report *part);
+/* "without broker.kill", or "with the default bulk.size of archive" */
+struct wg_phrase wg_why_trial_condition(const struct json_t *answer, const struct json_t *trial);
+/* The rows `why`, for the runs of one scenario. With `leads`, the first one that names a cause
+ * becomes the first row of the summary, and is never left out. */
+void wg_add_why(struct wg_overview *overview, const struct wg_report *part, bool leads);
 /* "broker.kill at 44.8 s": the causes of that figure, or else everything that may be one. */
 struct wg_phrase wg_why_moments_phrase(const struct wg_run_result *run,
                                        const struct wg_series *series);

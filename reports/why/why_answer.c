@@ -45,27 +45,25 @@ static json_t *value_in(const struct wg_why_subject *subject, const struct wg_ru
 
 void wg_why_add_trial(json_t *answer, json_t *trial, const struct wg_why_subject *subject,
                       const struct wg_run_result *without) {
-    if (json_object_get(answer, "without") == NULL) {
-        json_object_set_new(answer, "without", json_array());
-    }
     json_object_set_new(trial, "value", value_in(subject, without));
     json_array_append_new(json_object_get(answer, "without"), trial);
 }
 
-/* How much better the figure is in the trial, as a share of the larger value. */
-static double effect_of(const json_t *trial, const struct wg_why_subject *subject) {
-    struct wg_figure with = wg_why_value(subject, subject->run);
-    const struct wg_limit *limit = subject->limit;
-    uint64_t without = wg_count_field(trial, "value");
-    if (!json_is_integer(json_object_get(trial, "value"))) {
-        return 0;
-    }
+/* How much better the figure is `without`, as a share of the larger value. */
+static double gain(const struct wg_limit *limit, struct wg_figure with, uint64_t without) {
     if (!with.known) {
         return limit != NULL && without >= limit->min && without <= limit->max;
     }
     bool is_too_low = limit != NULL && (with.value < limit->min || limit->max == WG_NO_MAXIMUM);
     uint64_t high = is_too_low ? without : with.value, low = is_too_low ? with.value : without;
     return high > low ? (double)(high - low) / (double)high : 0;
+}
+
+static double effect_of(const json_t *trial, const struct wg_why_subject *subject) {
+    return json_is_integer(json_object_get(trial, "value"))
+               ? gain(subject->limit, wg_why_value(subject, subject->run),
+                      wg_count_field(trial, "value"))
+               : 0;
 }
 
 static bool meets_missed_limit(const json_t *trial, const struct wg_why_subject *subject) {
@@ -117,6 +115,51 @@ void wg_why_add_calm_trial(json_t *answer, const struct wg_why_subject *subject,
     json_object_set_new(answer, "without_any", calm);
 }
 
+bool wg_why_depends_on_faults(const json_t *answer) {
+    const json_t *trials = json_object_get(answer, "without");
+    bool found = wg_why_is_cause(json_object_get(answer, "without_any"));
+    for (size_t i = 0; i < json_array_size(trials); i++) {
+        found |= wg_why_is_cause(json_array_get(trials, i));
+    }
+    return found;
+}
+
+void wg_why_add_setting_trial(json_t *answer, json_t *trial, const struct wg_why_subject *subject,
+                              const struct wg_run_result *without) {
+    json_object_set_new(trial, "value", value_in(subject, without));
+    json_object_set_new(trial, "is_cause", json_false());
+    json_array_append_new(json_object_get(answer, "settings"), trial);
+}
+
+bool wg_why_is_cure(const json_t *trial, const struct wg_why_subject *subject) {
+    double effect = effect_of(trial, subject);
+    return effect >= LEAST_EFFECT || (effect > SLIGHT_EFFECT && meets_missed_limit(trial, subject));
+}
+
+bool wg_why_is_unchanged(const json_t *trial, const struct wg_why_subject *subject) {
+    struct wg_figure with = wg_why_value(subject, subject->run);
+    double change = (double)wg_count_field(trial, "value") - (double)with.value;
+    double slack = SLIGHT_EFFECT * (double)with.value;
+    return with.known && json_is_integer(json_object_get(trial, "value")) && change <= slack &&
+           -change <= slack;
+}
+
+bool wg_why_is_better(const struct wg_why_subject *subject, const struct wg_run_result *before,
+                      const struct wg_run_result *after) {
+    if (before == NULL || after == NULL || !wg_why_value(subject, after).known) {
+        return false;
+    }
+    return gain(subject->limit, wg_why_value(subject, before), wg_why_value(subject, after).value) >
+           SLIGHT_EFFECT;
+}
+
+json_t *wg_why_trials(const json_t *answer) {
+    json_t *all = sim_must(json_array());
+    json_array_extend(all, json_object_get(answer, "settings"));
+    json_array_extend(all, json_object_get(answer, "without"));
+    return all;
+}
+
 bool wg_why_is_cause(const json_t *trial) {
     return json_is_true(json_object_get(trial, "is_cause"));
 }
@@ -152,8 +195,8 @@ void wg_why_attach(const json_t *answers, struct wg_run_result *runs, uint32_t c
 }
 
 /* The one without which the figure is lowest; NULL if there is none. */
-static const json_t *main_cause(const json_t *answer) {
-    const json_t *trials = json_object_get(answer, "without"), *found = NULL;
+static const json_t *main_cause(const json_t *trials) {
+    const json_t *found = NULL;
     for (size_t i = 0; i < json_array_size(trials); i++) {
         const json_t *trial = json_array_get(trials, i);
         if (wg_why_is_cause(trial) &&
@@ -173,7 +216,9 @@ static bool is_about(const json_t *answer, const struct wg_result_bound *bound) 
 
 void wg_why_set_leading_causes(const struct wg_run_result *run, json_t *object) {
     for (size_t i = 0; i < json_array_size(run->why); i++) {
-        const json_t *answer = json_array_get(run->why, i), *cause = main_cause(answer);
+        const json_t *answer = json_array_get(run->why, i);
+        const json_t *cause = main_cause(json_object_get(answer, "without"));
+        cause = cause != NULL ? cause : main_cause(json_object_get(answer, "settings"));
         for (uint32_t k = 0; cause != NULL && k < run->violation_count; k++) {
             const struct wg_result_bound *bound = &run->violations[k].bound;
             if (bound->leading_cause == NULL && is_about(answer, bound)) {

@@ -55,14 +55,38 @@ struct wg_figure wg_why_value(const struct wg_why_subject *subject,
 }
 
 /* A run that ended early has no actions. */
-static bool was_disturbed(const struct wg_run_result *run) {
+bool wg_why_was_disturbed(const struct wg_run_result *run) {
     bool found = run->step_time_count > 0;
     for (uint32_t i = 0; i < run->action_count; i++) {
         const struct wg_action *action = &run->actions[i];
         found |= !action->was_skipped &&
                  (action->kind == WG_ACTION_FAULT || action->kind == WG_ACTION_NEMESIS);
     }
-    return found && !run->drawn && run->verdict != WG_ERROR;
+    return found;
+}
+
+/* A run without faults that ended early has a violation, whose story is its explanation. */
+static bool can_be_explained(const struct wg_run_result *run) {
+    return !run->drawn && run->verdict != WG_ERROR &&
+           (wg_why_was_disturbed(run) || run->availability != NULL);
+}
+
+/* Without an exporter, a sum over all of them is lower, and a maximum loses its place. */
+bool wg_why_is_other_exporter(const struct wg_why_subject *subject, const char *exporter) {
+    if (subject->exporter != NULL || subject->figure == NULL) {
+        return subject->exporter != NULL && strcmp(subject->exporter, exporter) != 0;
+    }
+    if (!subject->figure->source->is_per_exporter) {
+        return true;
+    }
+    uint64_t whole = wg_why_value(subject, subject->run).value;
+    bool is_elsewhere = false;
+    for (uint32_t i = 0; i < subject->run->export_count; i++) {
+        const char *id = subject->run->exports[i].exporter;
+        is_elsewhere |= strcmp(id, exporter) != 0 &&
+                        read_figure(subject->figure, subject->run, id).value == whole;
+    }
+    return is_elsewhere && read_figure(subject->figure, subject->run, exporter).value < whole;
 }
 
 /* Another place may be the worst in an experiment, and would hide its effect on this one. The row
@@ -94,7 +118,7 @@ static void add(struct wg_why_subjects *subjects, struct wg_why_subject subject)
             return;
         }
     }
-    if (subject.run != NULL && was_disturbed(subject.run) &&
+    if (subject.run != NULL && can_be_explained(subject.run) &&
         subjects->count < WG_WHY_SUBJECTS_MAX) {
         subjects->all[subjects->count++] = at_worst_place(subject);
     }

@@ -9,7 +9,10 @@
 #include "reports/overview/overview_parts.h"
 #include "reports/verdict/actions.h"
 
+#include <limits.h>
+
 #define CAUSES_NAMED 3u
+#define NEVER_LEFT_OUT (INT_MAX / 2)
 #define SIMILAR 0.1 /* of the figure */
 
 struct wg_phrase wg_why_amount(const json_t *answer, const json_t *holder) {
@@ -25,8 +28,8 @@ struct wg_phrase wg_why_subject_phrase(const json_t *answer, bool is_worst_of_ma
         return wg_phrase("partition %s had no leader for %s%s",
                          wg_count(wg_count_field(answer, "partition")).text, amount.text, worst);
     }
-    bool is_count = wg_why_unit(answer) == WG_UNIT_COUNT &&
-                    json_is_integer(json_object_get(answer, "value"));
+    bool is_count =
+        wg_why_unit(answer) == WG_UNIT_COUNT && json_is_integer(json_object_get(answer, "value"));
     return is_count ? wg_phrase("%s %s%s", amount.text, name, worst)
                     : wg_phrase("%s %s%s", name, amount.text, worst);
 }
@@ -56,6 +59,28 @@ struct wg_phrase wg_why_trial_name(const json_t *answer, const json_t *trial) {
                                         wg_count(wg_count_field(trial, "number")).text)
            : namesakes > 1  ? wg_phrase("%.60s at %s", name, time.text)
                             : wg_phrase("%.60s", name);
+}
+
+struct wg_phrase wg_why_trial_condition(const json_t *answer, const json_t *trial) {
+    if (json_object_get(trial, "keys") == NULL) {
+        return wg_phrase("without %s", wg_why_trial_name(answer, trial).text);
+    }
+    return wg_phrase("%s %.200s",
+                     wg_field_is(trial, "kind", "setting") ? "with the default" : "without",
+                     wg_text_field(trial, "name"));
+}
+
+/* "5.2 s with the default bulk.delay of archive (5s instead of 60s)" */
+static struct wg_phrase setting_clause(const json_t *answer, const json_t *trial) {
+    const char *stated = wg_text_field(trial, "stated"),
+               *standard = wg_text_field(trial, "default");
+    struct wg_phrase text = wg_phrase("%s %s", wg_why_amount(answer, trial).text,
+                                      wg_why_trial_condition(answer, trial).text);
+    if (stated[0] != '\0') {
+        wg_phrase_add(&text, " (%.20s%sinstead of %.30s)", standard, standard[0] != '\0' ? " " : "",
+                      stated);
+    }
+    return text;
 }
 
 /* Trials of one name share a clause if all are causes with a similar effect. */
@@ -88,7 +113,13 @@ static struct group group_of(const json_t *answer, const json_t *trial) {
 static struct wg_phrase causes_phrase(const json_t *answer) {
     const json_t *trials = json_object_get(answer, "without");
     struct wg_phrase clauses[CAUSES_NAMED], text = {""};
+    const json_t *settings = json_object_get(answer, "settings");
     uint32_t count = 0;
+    for (size_t i = 0; i < json_array_size(settings); i++) {
+        if (wg_why_is_cause(json_array_get(settings, i)) && count++ < CAUSES_NAMED) {
+            clauses[count - 1] = setting_clause(answer, json_array_get(settings, i));
+        }
+    }
     for (size_t i = 0; i < json_array_size(trials); i++) {
         const json_t *trial = json_array_get(trials, i);
         struct group group = group_of(answer, trial);
@@ -103,7 +134,10 @@ static struct wg_phrase causes_phrase(const json_t *answer) {
             wg_phrase("%s without %s", wg_why_amount(answer, group.highest).text, name.text);
     }
     for (uint32_t i = 0; i < count && i < CAUSES_NAMED; i++) {
-        wg_phrase_add(&text, "%s%s", i == 0 ? "" : i + 1 == count ? ", and " : ", ",
+        wg_phrase_add(&text, "%s%s",
+                      i == 0           ? ""
+                      : i + 1 == count ? ", and "
+                                       : ", ",
                       clauses[i].text);
     }
     if (count > CAUSES_NAMED) {
@@ -127,6 +161,25 @@ static struct wg_phrase all_trials_phrase(const json_t *answer) {
     return text;
 }
 
+/* What the experiments on settings showed, if none of them found a cause. */
+static struct wg_phrase no_setting_phrase(const json_t *answer) {
+    const json_t *trials = json_object_get(answer, "settings");
+    if (trials == NULL || json_object_get(answer, "command") != NULL) {
+        return wg_phrase("not all settings were examined");
+    }
+    for (size_t i = 0; i < json_array_size(trials); i++) {
+        const json_t *trial = json_array_get(trials, i);
+        if (!json_is_integer(json_object_get(trial, "value")) &&
+            !wg_field_is(trial, "kind", "group")) {
+            return wg_phrase("no setting was shown to cause it, but it cannot be measured %s",
+                             wg_why_trial_condition(answer, trial).text);
+        }
+    }
+    return wg_phrase(json_array_size(trials) == 0
+                         ? "the load causes it, with the default settings"
+                         : "the load causes it, and no default of a stated setting helps");
+}
+
 /* No single trial is a cause, so the run without all of them decides. */
 static struct wg_phrase joint_cause_phrase(const json_t *answer) {
     const json_t *trials = json_object_get(answer, "without");
@@ -138,7 +191,7 @@ static struct wg_phrase joint_cause_phrase(const json_t *answer) {
         return wg_phrase("no single fault or step explains it");
     }
     if (!wg_why_is_cause(calm)) {
-        return wg_phrase("the load and the settings cause it; %s without any fault or step",
+        return wg_phrase("%s; %s without any fault or step", no_setting_phrase(answer).text,
                          amount.text);
     }
     if (json_is_true(json_object_get(calm, "is_each_enough"))) {
@@ -158,7 +211,8 @@ static struct wg_phrase no_cause_phrase(const json_t *answer) {
         }
     }
     if (unknown == NULL) {
-        return joint_cause_phrase(answer);
+        return json_array_size(trials) == 0 ? no_setting_phrase(answer)
+                                            : joint_cause_phrase(answer);
     }
     return wg_phrase("it cannot be measured without %s%s%s",
                      wg_why_trial_name(answer, unknown).text,
@@ -174,7 +228,8 @@ static void add_command(struct wg_overview *overview, const struct wg_report *pa
         ->priority = WG_ROW_PRIORITY(WG_ROW_LIMIT_HELD) - 1;
 }
 
-static void add_answer(struct wg_overview *overview, const struct wg_report *part,
+/* Returns whether it names a cause. */
+static bool add_answer(struct wg_overview *overview, const struct wg_report *part,
                        const struct wg_run_result *run, const json_t *answer) {
     struct wg_phrase subject = wg_why_subject_phrase(answer, wg_group_completed(part) > 1);
     struct wg_phrase causes = causes_phrase(answer);
@@ -182,12 +237,23 @@ static void add_answer(struct wg_overview *overview, const struct wg_report *par
         wg_phrase_add(&subject, " (%s)", wg_text_field(answer, "exporter"));
     }
     bool has_causes = causes.text[0] != '\0';
+    if (has_causes && wg_why_is_cause(json_object_get(answer, "without_any"))) {
+        wg_phrase_add(&causes, "; %s", joint_cause_phrase(answer).text);
+    }
     wg_overview_add(overview, WG_ROW_FIGURE, "why", "%s: %s", subject.text,
                     has_causes ? causes.text : no_cause_phrase(answer).text)
         ->priority = WG_ROW_PRIORITY(has_causes ? WG_ROW_STEP : WG_ROW_LIMIT_HELD) + 1;
+    return has_causes || wg_why_depends_on_faults(answer);
 }
 
-void wg_add_why(struct wg_overview *overview, const struct wg_report *part) {
+static void lead_with_last_row(struct wg_overview *overview) {
+    struct wg_overview_row row = overview->rows[overview->row_count - 1];
+    memmove(overview->rows + 1, overview->rows, (overview->row_count - 1) * sizeof row);
+    row.priority = NEVER_LEFT_OUT;
+    overview->rows[0] = row;
+}
+
+void wg_add_why(struct wg_overview *overview, const struct wg_report *part, bool leads) {
     const char *command = NULL;
     for (int64_t rank = 0; rank < WG_WHY_SUBJECTS_MAX; rank++) {
         WG_FOR_RUNS(run, part->runs, part->run_count) {
@@ -196,9 +262,12 @@ void wg_add_why(struct wg_overview *overview, const struct wg_report *part) {
                 if (wg_int_field(answer, "rank") != rank) {
                     continue;
                 }
-                if (json_object_get(answer, "without") != NULL) {
-                    add_answer(overview, part, run, answer);
-                } else if (command == NULL) {
+                bool has_cause = json_object_get(answer, "without") != NULL &&
+                                 add_answer(overview, part, run, answer);
+                if (has_cause && leads) {
+                    lead_with_last_row(overview);
+                    leads = false;
+                } else if (!has_cause && command == NULL) {
                     command = json_string_value(json_object_get(answer, "command"));
                 }
             }

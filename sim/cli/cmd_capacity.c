@@ -13,6 +13,7 @@
 #include "sim/sweep/capacity/table.h"
 #include "sim/sweep/capacity/variant.h"
 #include "sim/sweep/outcome.h"
+#include "sim/sweep/progress.h"
 #include "sim/sweep/selection.h"
 #include "sim/sweep/variants.h"
 #include "sim/world/spec/cluster_request.h"
@@ -41,8 +42,7 @@ struct arguments {
 static const struct cli_option options[] = {
     {"outage", 0, "D",
      "Length of the sink outage, up to 14d (default: the scenario's longest, or else 1h)"},
-    {"rate", 0, "RATE",
-     "For a deployment: new process instances, as in 50/s (required)"},
+    {"rate", 0, "RATE", "For a deployment: new process instances, as in 50/s (required)"},
     {"variables", 0, "SIZE",
      "For a deployment: size of each instance's variables (default: " SIM_DEFAULT_VARIABLES ")"},
     {"lifetime", 0, "D",
@@ -183,15 +183,18 @@ static int estimate(const struct arguments *arguments, wg_time asked,
     outage = outage >= WG_SECOND ? outage : DEFAULT_OUTAGE;
     outage = asked > 0 ? asked : outage;
     outage = outage < CLI_LONGEST_OUTAGE ? outage : CLI_LONGEST_OUTAGE;
+    int64_t deadline_ns = cli_monotonic_ns() + arguments->budget;
     int status = capacity_measure(answer->scenario, arguments->budget, &answer->rates);
     if (status == CLI_OK) {
         answer->forecast =
             capacity_forecast_of(answer->scenario, &answer->rates, (double)outage / 1e9);
         answer->stores = capacity_stores_of(answer->scenario, &answer->rates);
         capacity_add_notes(answer);
-        status = answer->exact_path != NULL ? write_exact_run(answer, outage) : CLI_OK;
+        bool is_varied = arguments->input.variants.values != NULL;
+        status = is_varied ? CLI_OK : capacity_find_causes(answer, deadline_ns);
     }
-    return status;
+    return status == CLI_OK && answer->exact_path != NULL ? write_exact_run(answer, outage)
+                                                          : status;
 }
 
 static int present(const struct arguments *arguments, const struct capacity_table *table) {
@@ -235,6 +238,7 @@ static int give_answers(const struct arguments *arguments, const struct cli_capa
     status = status == CLI_OK ? present(arguments, &table) : status;
     for (uint32_t i = 0; i < table.count; i++) {
         free(answers[i].notes);
+        capacity_causes_done(&answers[i].causes);
         capacity_rates_done(&answers[i].rates);
     }
     free(answers);

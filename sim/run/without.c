@@ -15,7 +15,9 @@
  * order of the two, which may be what the scenario is about. */
 #define EVENT_SLACK (250 * WG_MS)
 
-static wg_time later(wg_time a, wg_time b) { return a > b ? a : b; }
+static wg_time later(wg_time a, wg_time b) {
+    return a > b ? a : b;
+}
 
 static wg_time start_of_fault(const struct wg_run_result *run, uint32_t index) {
     for (const struct wg_action *one = run->actions; one < run->actions + run->action_count;
@@ -37,12 +39,12 @@ static wg_time start_of_step(const struct wg_run_result *run, uint32_t index) {
 }
 
 wg_time sim_without_start(const struct sim_without *without) {
-    if (without->what == SIM_OMIT_ALL) {
+    if (without->what == SIM_OMIT_ALL || without->what == SIM_OMIT_SETTINGS) {
         return 0;
     }
     if (without->what != SIM_OMIT_DRAWN_KIND) {
-        return (without->what == SIM_OMIT_FAULT ? start_of_fault : start_of_step)(
-            without->original, without->index);
+        return (without->what == SIM_OMIT_FAULT ? start_of_fault : start_of_step)(without->original,
+                                                                                  without->index);
     }
     for (uint32_t i = 0; i < without->drawn_count; i++) {
         if (without->drawn[i].kind == without->index) {
@@ -174,8 +176,10 @@ void sim_omit(struct sim_scenario *fixed, const struct sim_without *without) {
     if (without->what == SIM_OMIT_FAULT && without->index < fixed->fault_count) {
         omit_fault(&fixed->faults[without->index], from);
     }
-    pin_faults(fixed, without->original, from);
-    pin_steps(fixed, without->original, from);
+    if (without->what != SIM_OMIT_SETTINGS) {
+        pin_faults(fixed, without->original, from);
+        pin_steps(fixed, without->original, from);
+    }
     pin_nemesis(fixed, without, from);
     if (without->what == SIM_OMIT_ALL) {
         omit_all(fixed, without->original);

@@ -6,7 +6,13 @@
 #include "reports/result.h"
 #include "sim/world/spec/scenario.h"
 
-enum sim_omitted { SIM_OMIT_FAULT, SIM_OMIT_STEP, SIM_OMIT_DRAWN_KIND, SIM_OMIT_ALL };
+enum sim_omitted {
+    SIM_OMIT_FAULT,
+    SIM_OMIT_STEP,
+    SIM_OMIT_DRAWN_KIND,
+    SIM_OMIT_ALL,
+    SIM_OMIT_SETTINGS /* the scenario lacks them already; only the nemesis and the load are kept */
+};
 
 struct sim_without {
     enum sim_omitted what;

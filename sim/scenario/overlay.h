@@ -12,9 +12,10 @@ struct sim_overlay {
      * code, it replaces the scenario's exporter, or is added; otherwise its `id`, if any, selects
      * one. `services` and `cluster` apply where the scenario has none. */
     const char *yaml;
-    bool is_target;    /* the scenario only has to describe an exporter, so it needs no load */
-    uint32_t exporter; /* the result: the index of the entry */
+    bool is_target;        /* the scenario only has to describe an exporter, so it needs no load */
+    uint32_t exporter;     /* the result: the index of the entry */
     const char *overrides; /* applied afterwards (overrides.h), or NULL */
+    struct sim_omission *omission; /* applied last (stated_settings.h), or NULL */
 };
 
 /* Changes the tree. false after an error in `diagnostics`. */

@@ -23,6 +23,7 @@
 #include "sim/scenario/origin.h"
 #include "sim/scenario/overlay.h"
 #include "sim/scenario/overrides.h"
+#include "sim/scenario/stated_settings.h"
 #include "sim/os/attached_overlay.h"
 #include "sim/os/secrets/secrets.h"
 #include "sim/world/spec/stand_in.h"
@@ -230,7 +231,7 @@ static const struct sim_field top_fields[] = {
 };
 SIM_TABLE(sim_top_keys, top_fields);
 
-static void exporter_done(struct sim_exporter_options *exporter) {
+void sim_exporter_options_done(struct sim_exporter_options *exporter) {
     free(exporter->id);
     free(exporter->type);
     free(exporter->path);
@@ -252,7 +253,7 @@ void sim_scenario_free(struct sim_scenario *scenario) {
     free(scenario->processes);
     free(scenario->cluster.skip_records);
     for (uint32_t i = 0; i < scenario->exporter_count; i++) {
-        exporter_done(&scenario->exporters[i]);
+        sim_exporter_options_done(&scenario->exporters[i]);
     }
     for (uint32_t i = 0; i < scenario->service_count; i++) {
         sim_service_options_done(&scenario->services[i]);
@@ -279,7 +280,7 @@ void sim_scenario_free(struct sim_scenario *scenario) {
         free(scenario->steps[i].request);
         free(scenario->steps[i].body);
         if (scenario->steps[i].build != NULL) {
-            exporter_done(scenario->steps[i].build);
+            sim_exporter_options_done(scenario->steps[i].build);
             free(scenario->steps[i].build);
         }
     }
@@ -322,6 +323,7 @@ static int parse_source(const char *path, const uint32_t *args_version, struct s
         sim_migrate(&tree, diagnostics)) { /* again, because an override may name the release */
         scenario->base_files = sim_base_files(diagnostics);
         scenario->overrides = overlay->overrides == NULL ? NULL : sim_must_copy(overlay->overrides);
+        sim_omit_keys(overlay->omission, &tree);
         loader.root = tree.root;
         loader.is_target = overlay->is_target;
         sim_set_defaults(&loader);
@@ -334,6 +336,7 @@ static int parse_source(const char *path, const uint32_t *args_version, struct s
         sim_complete_defaults(scenario);
         if (diagnostics->errors == 0) {
             sim_complete_sinks(&loader, tree.root);
+            sim_omit_args(overlay->omission, scenario);
             sim_resolve_date(&loader);
             sim_check_scenario(&loader, tree.root);
         }
@@ -344,6 +347,7 @@ static int parse_source(const char *path, const uint32_t *args_version, struct s
         return -1;
     }
     sim_load_outside_secrets(scenario);
+    sim_omit_exporters(overlay->omission, scenario);
     scenario->sample = sim_sample_scenario_for(scenario);
     *ret = scenario;
     return 0;

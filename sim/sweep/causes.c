@@ -10,7 +10,7 @@
 #include "sim/sweep/progress.h"
 #include "sim/sweep/run_dir.h"
 #include "sim/sweep/run_files.h"
-#include "sim/sweep/trials.h"
+#include "sim/sweep/setting_causes.h"
 
 #include <jansson.h>
 #include <stdlib.h>
@@ -28,22 +28,19 @@ struct search {
     int64_t deadline_ns;
 };
 
-static uint64_t work_of(const struct wg_run_result *run) { return run->events + run->committed; }
-
-static bool is_simulated(const struct sim_exporter_options *exporter) {
-    return exporter->type != NULL && exporter->path == NULL && exporter->program_json == NULL &&
-           exporter->place == NULL && exporter->database == NULL && !exporter->sink.is_remote &&
-           !exporter->sink.is_readable;
+static uint64_t work_of(const struct wg_run_result *run) {
+    return run->events + run->committed;
 }
 
 static bool is_harmless(const struct cli_job *job) {
     const struct sim_scenario *scenario = job->scenario;
     bool all = true;
     for (uint32_t i = 0; i < scenario->exporter_count; i++) {
-        all = all && is_simulated(&scenario->exporters[i]);
+        all = all && sim_exporter_is_simulated(&scenario->exporters[i]);
     }
     for (uint32_t i = 0; i < scenario->step_count; i++) {
-        all = all && (scenario->steps[i].build == NULL || is_simulated(scenario->steps[i].build));
+        const struct sim_exporter_options *build = scenario->steps[i].build;
+        all = all && (build == NULL || sim_exporter_is_simulated(build));
     }
     for (uint32_t i = 0; i < job->result.export_count; i++) {
         all = all && job->result.exports[i].sink == WG_SINK_SIMULATED;
@@ -51,11 +48,11 @@ static bool is_harmless(const struct cli_job *job) {
     return all;
 }
 
-static bool may_run(struct search *search, const struct cli_job *job) {
+static bool may_run(struct search *search, const struct cli_job *job, uint32_t runs) {
     if (search->mode == CLI_WHY_SUGGEST || search->sweep->interrupted != 0) {
         return false;
     }
-    uint64_t work = cli_trials_needed(job) * (work_of(&job->result) + WORK_OF_A_START);
+    uint64_t work = runs * (work_of(&job->result) + WORK_OF_A_START);
     bool is_cheap = is_harmless(job) && work <= search->budget;
     search->budget -= is_cheap ? work : 0;
     return is_cheap || search->mode == CLI_WHY_ASKED;
@@ -88,11 +85,7 @@ static void add_trials(json_t *answer, const struct wg_why_subject *subject,
     for (uint32_t i = 0; i < trials->count; i++) {
         json_t *trial = json_array_get(json_object_get(answer, "without"), i);
         if (wg_why_is_cause(trial)) {
-            struct wg_run_files files = cli_files_in(trials->all[i].folder);
-            json_object_set_new(trial, "curves",
-                                wg_why_curves(answer, files.story, files.timeline));
-            json_decref(files.story);
-            json_decref(files.timeline);
+            json_object_set_new(trial, "curves", cli_trial_curves(&trials->all[i], answer));
         }
     }
 }
@@ -102,17 +95,88 @@ static int64_t time_left_of(const struct search *search) {
 }
 
 /* One set of trials answers all subjects of a run. */
+struct inquiry {
+    struct search *search;
+    struct cli_trials trials;
+    struct cli_setting_search of_settings;
+    bool has_settings; /* they have been listed */
+    bool is_ready;     /* the trials without faults and steps have run */
+};
+
+static bool run_setting_trial(void *ctx, struct cli_trial *trial) {
+    struct inquiry *inquiry = ctx;
+    struct search *search = inquiry->search;
+    int64_t time_left = time_left_of(search);
+    return time_left >= 0 && may_run(search, inquiry->trials.original, 1) &&
+           cli_trials_run_one(&inquiry->trials, trial, search->sweep, time_left);
+}
+
+/* A fault is enough to explain a figure that missed no limit. */
+static bool wants_settings(struct inquiry *inquiry, const struct wg_why_subject *subject,
+                           const json_t *answer) {
+    bool is_missed = subject->limit != NULL && wg_limit_is_missed(subject->limit);
+    bool is_wanted = is_missed || inquiry->search->mode == CLI_WHY_ASKED ||
+                     (subject->run->verdict == WG_PASSED && !wg_why_depends_on_faults(answer));
+    if (is_wanted && !inquiry->has_settings) {
+        inquiry->of_settings.settings = sim_settings_of(inquiry->trials.original->scenario);
+        inquiry->has_settings = true;
+    }
+    return is_wanted && subject->run->availability != NULL;
+}
+
+static void add_fault_causes(struct inquiry *inquiry, const struct wg_why_subject *subject,
+                             json_t *answer) {
+    struct search *search = inquiry->search;
+    json_object_set_new(answer, "without", json_array());
+    add_trials(answer, subject, &inquiry->trials);
+    int64_t time_left = time_left_of(search);
+    if (wg_why_needs_calm_trial(answer) && time_left >= 0) {
+        wg_why_add_calm_trial(answer, subject,
+                              cli_trials_calm(&inquiry->trials, search->sweep, time_left));
+    }
+}
+
+/* Returns false if there is nothing to say. */
+static bool fill_answer(struct inquiry *inquiry, const struct wg_why_subject *subject,
+                        json_t *answer) {
+    enum cli_why mode = inquiry->search->mode;
+    if (mode == CLI_WHY_SUGGEST) {
+        set_command(answer, subject->run);
+        return subject->limit != NULL || wg_why_was_disturbed(subject->run);
+    }
+    bool has_faults = cli_trials_needed(inquiry->trials.original) > 0;
+    if (has_faults && !inquiry->is_ready) {
+        set_command(answer, subject->run);
+        return true;
+    }
+    add_fault_causes(inquiry, subject, answer);
+    if (!wants_settings(inquiry, subject, answer)) {
+        return has_faults;
+    }
+    bool has_suspects = cli_setting_suspects(&inquiry->of_settings, subject) > 0;
+    if (!inquiry->is_ready || !cli_add_setting_causes(&inquiry->of_settings, subject, answer)) {
+        set_command(answer, subject->run);
+    }
+    if (!has_faults && has_suspects && json_array_size(json_object_get(answer, "settings")) == 0) {
+        json_object_del(answer, "without");
+        json_object_del(answer, "settings");
+    }
+    return has_faults || has_suspects || mode == CLI_WHY_ASKED;
+}
+
 static void explain(struct search *search, const struct wg_why_subjects *subjects,
                     const struct wg_run_result *run) {
     struct cli_job *job = &search->sweep->jobs[run - search->runs];
-    bool has_trials = search->mode == CLI_WHY_SUGGEST || cli_trials_needed(job) > 0;
-    if (job->result.why != NULL || !has_trials) {
+    if (job->result.why != NULL) {
         return;
     }
-    struct cli_trials trials = {.original = job};
+    struct inquiry inquiry = {.search = search, .trials = {.original = job}};
+    inquiry.of_settings = (struct cli_setting_search){
+        .trials = &inquiry.trials, .run = run_setting_trial, .ctx = &inquiry};
     int64_t time_left = time_left_of(search);
-    bool is_done =
-        time_left >= 0 && may_run(search, job) && cli_trials_run(&trials, search->sweep, time_left);
+    inquiry.is_ready = search->mode != CLI_WHY_SUGGEST && time_left >= 0 &&
+                       may_run(search, job, cli_trials_needed(job)) &&
+                       cli_trials_run(&inquiry.trials, search->sweep, time_left);
     job->result.why = sim_must(json_array());
     for (uint32_t i = 0; i < subjects->count; i++) {
         if (subjects->all[i].run != run) {
@@ -120,18 +184,13 @@ static void explain(struct search *search, const struct wg_why_subjects *subject
         }
         json_t *answer = wg_why_new(&subjects->all[i]);
         json_object_set_new(answer, "rank", json_integer(i));
-        if (is_done) {
-            add_trials(answer, &subjects->all[i], &trials);
-        } else {
-            set_command(answer, run);
+        if (fill_answer(&inquiry, &subjects->all[i], answer)) {
+            json_array_append(job->result.why, answer);
         }
-        if (is_done && wg_why_needs_calm_trial(answer) && (time_left = time_left_of(search)) >= 0) {
-            wg_why_add_calm_trial(answer, &subjects->all[i],
-                                  cli_trials_calm(&trials, search->sweep, time_left));
-        }
-        json_array_append_new(job->result.why, answer);
+        json_decref(answer);
     }
-    cli_trials_done(&trials);
+    cli_setting_search_done(&inquiry.of_settings);
+    cli_trials_done(&inquiry.trials);
 }
 
 void cli_find_causes(struct cli_sweep *sweep, enum cli_why mode, int64_t deadline_ns) {

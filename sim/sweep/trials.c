@@ -1,15 +1,21 @@
 /* See trials.h. A scratch folder has the original result and what its nemesis drew, and a subfolder
- * for the files of each trial. A job's `trial` is "WHAT INDEX SUBFOLDER". */
+ * for the files of each trial. A job's `trial` is "WHAT INDEX CHOICE SUBFOLDER". Without settings,
+ * INDEX says whether the run is brief. */
 #include "sim/sweep/trials.h"
 
+#include "reports/figures/figure_table.h"
 #include "reports/result_json.h"
 #include "reports/verdict/actions.h"
 #include "reports/verdict/steps.h"
+#include "reports/why/why.h"
 #include "sim/base/memory.h"
 #include "sim/os/files.h"
 #include "sim/os/scratch.h"
 #include "sim/run/faults/fault.h"
 #include "sim/run/run.h"
+#include "sim/scenario/scenario_load.h"
+#include "sim/scenario/stated_settings.h"
+#include "sim/sweep/run_files.h"
 #include "sim/sweep/selection.h"
 #include "sim/world/spec/step_table.h"
 
@@ -19,6 +25,9 @@
 
 #define ORIGINAL_FILE "original.json"
 #define DRAWN_FILE "drawn"
+#define MOST_WORK_FACTOR 4     /* of a run with defaults, over the original */
+#define MOST_WORK_SLACK 500000 /* for a small original */
+#define SLIGHTLY_LESS_LOAD 0.1
 
 /* To be freed; NULL if there is no such file. */
 static void *read_in(const char *folder, const char *name, size_t *ret_len) {
@@ -29,6 +38,38 @@ static void *read_in(const char *folder, const char *name, size_t *ret_len) {
     return bytes;
 }
 
+/* Gives the drawn faults the new indexes of their exporters, and drops those that have none. */
+static uint32_t move_drawn(struct sim_fault_options *drawn, uint32_t count, const int32_t *places) {
+    uint32_t kept = 0;
+    for (uint32_t i = 0; i < count; i++) {
+        int32_t exporter = drawn[i].exporter;
+        drawn[kept] = drawn[i];
+        drawn[kept].exporter = exporter >= 0 ? places[exporter] : exporter;
+        kept += exporter < 0 || places[exporter] >= 0;
+    }
+    return kept;
+}
+
+static int run_without_settings(struct sim_run_options run, const char *choice,
+                                struct sim_fault_options *drawn, struct wg_run_result *ret_result) {
+    int32_t places[SIM_EXPORTERS_MAX];
+    struct sim_scenario *scenario = sim_scenario_without(run.scenario, choice, places);
+    if (scenario == NULL) {
+        ret_result->verdict = WG_ERROR;
+        return SIM_RUN_OK;
+    }
+    struct sim_without without = *run.without;
+    without.drawn_count = move_drawn(drawn, without.drawn_count, places);
+    scenario->verify = without.index != 0 ? SIM_VERIFY_BRIEF : run.scenario->verify;
+    scenario->max_work =
+        MOST_WORK_FACTOR * wg_run_counter(without.original, "engine.work").value + MOST_WORK_SLACK;
+    run.scenario = scenario;
+    run.without = &without;
+    int status = sim_run(&run, ret_result);
+    sim_scenario_free(scenario);
+    return status;
+}
+
 int cli_trial_run_here(const char *trial, struct sim_run_options run,
                        struct wg_run_result *ret_result) {
     struct wg_run_result original = {0};
@@ -36,7 +77,8 @@ int cli_trial_run_here(const char *trial, struct sim_run_options run,
     char *rest;
     without.what = (enum sim_omitted)strtoul(trial, &rest, 10);
     without.index = (uint32_t)strtoul(rest, &rest, 10);
-    run.output_dir = rest + 1;
+    char *choice = sim_must(strndup(rest + 1, strcspn(rest + 1, " ")));
+    run.output_dir = rest + strlen(choice) + 2;
     size_t len, drawn_len;
     char *line = read_in(run.output_dir, "../" ORIGINAL_FILE, &len);
     struct sim_fault_options *drawn = read_in(run.output_dir, "../" DRAWN_FILE, &drawn_len);
@@ -44,9 +86,13 @@ int cli_trial_run_here(const char *trial, struct sim_run_options run,
     without.drawn_count = (uint32_t)(drawn_len / sizeof *drawn);
     run.without = &without;
     run.timeline = true;
-    int status = line != NULL && wg_run_result_from_line(line, len, &original)
-                     ? sim_run(&run, ret_result)
-                     : SIM_RUN_INTERNAL;
+    int status = SIM_RUN_INTERNAL;
+    if (line != NULL && wg_run_result_from_line(line, len, &original)) {
+        status = without.what == SIM_OMIT_SETTINGS
+                     ? run_without_settings(run, choice, drawn, ret_result)
+                     : sim_run(&run, ret_result);
+    }
+    free(choice);
     wg_run_result_done(&original);
     free(line);
     free(drawn);
@@ -141,16 +187,63 @@ static uint32_t failed_steps(const struct wg_run_result *run) {
 static bool only_enables_others(const struct wg_run_result *run, const struct cli_trial *trial) {
     bool disturbs = trial->what != SIM_OMIT_STEP;
     for (uint32_t i = 0; i < run->action_count; i++) {
-        disturbs |= run->actions[i].kind == WG_ACTION_STEP &&
-                    run->actions[i].number == trial->index + 1;
+        disturbs |=
+            run->actions[i].kind == WG_ACTION_STEP && run->actions[i].number == trial->index + 1;
     }
     return !disturbs && failed_steps(&trial->result) > failed_steps(run);
+}
+
+static uint32_t faults_begun(const struct wg_run_result *run) {
+    uint32_t count = 0;
+    for (uint32_t i = 0; i < run->action_count; i++) {
+        count += run->actions[i].kind == WG_ACTION_FAULT && !run->actions[i].was_skipped;
+    }
+    return count;
+}
+
+static double instances_begun(const struct wg_run_result *run) {
+    static const char *const fates[] = {"completedInstances", "cancelledInstances",
+                                        "openInstances"};
+    uint64_t count = 0;
+    for (size_t i = 0; i < SIM_COUNT_OF(fates); i++) {
+        count += wg_figure_read(wg_figure_named(fates[i]), run, NULL).value;
+    }
+    return (double)count;
+}
+
+/* Arrivals are random, so the difference must also exceed two standard deviations. */
+static bool has_less_load(const struct wg_run_result *run, const struct wg_run_result *original) {
+    double load = instances_begun(original), lacking = load - instances_begun(run);
+    return lacking > SLIGHTLY_LESS_LOAD * load && lacking * lacking > 4 * load;
+}
+
+/* A default is no remedy if it only keeps the load, a fault or a step from taking place. */
+static bool is_comparable(const struct wg_run_result *run, const struct cli_trial *trial) {
+    const struct wg_run_result *other = &trial->result;
+    bool is_out_of_work = false;
+    for (uint32_t i = 0; i < other->violation_count; i++) {
+        const char *reason = other->violations[i].reason;
+        is_out_of_work |= reason != NULL && strcmp(reason, "work-limit") == 0;
+    }
+    return !is_out_of_work && (trial->has_other_seed || !has_less_load(other, run)) &&
+           faults_begun(other) >= faults_begun(run) && failed_steps(other) <= failed_steps(run);
+}
+
+json_t *cli_trial_curves(const struct cli_trial *trial, const json_t *answer) {
+    struct wg_run_files files = cli_files_in(trial->folder);
+    json_t *curves = wg_why_curves(answer, files.story, files.timeline);
+    json_decref(files.story);
+    json_decref(files.timeline);
+    return curves;
 }
 
 const struct wg_run_result *cli_trial_result(const struct cli_trials *trials,
                                              const struct cli_trial *trial) {
     const struct wg_run_result *result = &trial->result;
     bool has_ended = result->verdict != WG_ERROR && result->availability != NULL;
+    if (trial->what == SIM_OMIT_SETTINGS) {
+        return has_ended && is_comparable(&trials->original->result, trial) ? result : NULL;
+    }
     return has_ended && !only_enables_others(&trials->original->result, trial) ? result : NULL;
 }
 
@@ -195,9 +288,9 @@ static bool record_nemesis(const struct cli_trials *trials, struct cli_sweep *sw
 static bool prepare(struct cli_trials *trials, struct cli_sweep *sweep, int64_t time_budget_ns) {
     char *path = cli_text("%s/" ORIGINAL_FILE, trials->scratch);
     char *line = wg_run_result_to_line(&trials->original->result);
-    bool good = cli_replace_file(path, line, strlen(line)) &&
-                (!trials->original->scenario->nemesis.on ||
-                 record_nemesis(trials, sweep, time_budget_ns));
+    bool good =
+        cli_replace_file(path, line, strlen(line)) &&
+        (!trials->original->scenario->nemesis.on || record_nemesis(trials, sweep, time_budget_ns));
     size_t len;
     struct sim_fault_options *drawn = read_in(trials->scratch, DRAWN_FILE, &len);
     list(trials, drawn, (uint32_t)(len / sizeof *drawn));
@@ -216,7 +309,10 @@ static bool run_trials(const struct cli_job *original, struct cli_trial *all, ui
     struct cli_job *jobs = sim_must_zeros((count + 1) * sizeof *jobs);
     for (uint32_t i = 0; i < count; i++) {
         jobs[i] = job_like(original);
-        jobs[i].trial = cli_text("%u %u %s", (unsigned)all[i].what, all[i].index, all[i].folder);
+        jobs[i].seed += all[i].has_other_seed;
+        jobs[i].trial = cli_text("%u %u %s %s", (unsigned)all[i].what,
+                                 all[i].choice != NULL ? all[i].is_brief : all[i].index,
+                                 all[i].choice != NULL ? all[i].choice : "-", all[i].folder);
     }
     struct cli_sweep own = {.jobs = jobs, .job_count = count};
     bool is_done = count == 0 || run_jobs(&own, sweep, time_budget_ns);
@@ -247,13 +343,25 @@ const struct wg_run_result *cli_trials_calm(struct cli_trials *trials, struct cl
     return cli_trial_result(trials, calm);
 }
 
+bool cli_trials_run_one(struct cli_trials *trials, struct cli_trial *trial, struct cli_sweep *sweep,
+                        int64_t time_budget_ns) {
+    trial->folder = cli_text("%s/settings-%u", trials->scratch, trials->further++);
+    trial->was_run = cli_make_folders(trial->folder) &&
+                     run_trials(trials->original, trial, 1, sweep, time_budget_ns);
+    return trial->was_run;
+}
+
+void cli_trial_done(struct cli_trial *trial) {
+    wg_run_result_done(&trial->result);
+    free(trial->choice);
+    free(trial->folder);
+}
+
 void cli_trials_done(struct cli_trials *trials) {
     for (uint32_t i = 0; i < trials->count; i++) {
-        wg_run_result_done(&trials->all[i].result);
-        free(trials->all[i].folder);
+        cli_trial_done(&trials->all[i]);
     }
-    wg_run_result_done(&trials->calm.result);
-    free(trials->calm.folder);
+    cli_trial_done(&trials->calm);
     if (trials->scratch != NULL) {
         cli_remove_folder(trials->scratch);
     }

@@ -1,4 +1,5 @@
-/* Repeats a run without each of its faults and steps (without.h), on workers. */
+/* Repeats a run without each of its faults and steps (without.h), or without settings
+ * (stated_settings.h), on workers. */
 #ifndef SIM_CLI_TRIALS_H
 #define SIM_CLI_TRIALS_H
 
@@ -10,6 +11,10 @@ struct cli_trial {
     enum sim_omitted what;
     uint32_t index;
     wg_time at;
+    char *choice;        /* of the settings that it leaves out, or NULL */
+    bool is_brief;       /* then: as with `verify: brief` */
+    bool has_other_seed; /* then: than the original's */
+    bool was_run;
     char *folder;
     struct wg_run_result result;
 };
@@ -20,6 +25,7 @@ struct cli_trials {
     uint32_t count;
     struct cli_trial calm; /* see cli_trials_calm */
     char *scratch;
+    uint32_t further; /* made by cli_trials_run_one */
 };
 
 /* How many runs cli_trials_run makes at most. */
@@ -30,6 +36,12 @@ bool cli_trials_run(struct cli_trials *trials, struct cli_sweep *sweep, int64_t 
 /* Afterwards: the run without any fault or step, which the first call makes. NULL as below. */
 const struct wg_run_result *cli_trials_calm(struct cli_trials *trials, struct cli_sweep *sweep,
                                             int64_t time_budget_ns);
+/* Afterwards: makes a trial without settings, which stays with the caller. False unless it ran. */
+bool cli_trials_run_one(struct cli_trials *trials, struct cli_trial *trial, struct cli_sweep *sweep,
+                        int64_t time_budget_ns);
+void cli_trial_done(struct cli_trial *trial);
+/* A new object with its curves for that answer (why.h). */
+struct json_t *cli_trial_curves(const struct cli_trial *trial, const struct json_t *answer);
 /* A new object that says what the trial left out. */
 struct json_t *cli_trial_json(const struct cli_trials *trials, const struct cli_trial *trial);
 /* NULL if it proves nothing. */

@@ -138,7 +138,7 @@ def with_known_cause(kind, draw):
         return {**late, "faults": faults}, r"several of .*sink.down.* cause it, and removing one"
     if kind == "load":
         slow = {"cluster": {"exportRate": "10/s"}, "faults": [blip, {**blip, "at": "2s"}]}
-        return {**late, **slow}, "the load and the settings cause it; .* without any fault or step"
+        return {**late, **slow}, r".* with the default cluster.exportRate \(instead of 10/s\) (?!and)"
     if kind == "narrow":  # the shorter outage alone is better by less than a third
         faults = [outage(start, length), outage(start + length + 10, length - 5, "exporting.pause")]
         return {**late, "faults": faults}, r"[\d.]+ s without sink.down (?!and)"

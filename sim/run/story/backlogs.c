@@ -21,8 +21,8 @@
 
 struct partition {
     wg_position committed[TICKS_KEPT]; /* [0] now, [1] a second ago, ... */
-    wg_time grew_at; /* when the last of these changed */
-    wg_time idle;    /* if it just has, for how long it had not */
+    wg_time grew_at;                   /* when the last of these changed */
+    wg_time idle;                      /* if it just has, for how long it had not */
 };
 
 /* One exporter in one partition. */
@@ -31,10 +31,10 @@ struct stream {
     wg_position behind; /* a second ago */
     struct sim_lag_peaks peaks;
     uint32_t instances_at_position; /* a second ago; 0 = the sink was ahead of the position */
-    wg_position read;  /* the last record that the director has passed to it or filtered out */
-    bool was_reading;  /* in the last second, without getting to the end of the log */
+    wg_position read; /* the last record that the director has passed to it or filtered out */
+    bool was_reading; /* in the last second, without getting to the end of the log */
     uint64_t busy_records, busy_ticks; /* in whole seconds of such reading */
-    struct sim_pace pace, reading; /* the second also moves between large bulks */
+    struct sim_pace pace, reading;     /* the second also moves between large bulks */
 };
 
 /* Seconds in which an exporter did not catch up in a partition, and for whom it waited then. */
@@ -56,7 +56,7 @@ struct sim_backlogs {
     struct exporter *exporters;
     struct sim_pace *readers; /* by service */
     wg_time outage_ended_at;
-    bool was_pause; /* that outage */
+    bool was_pause;                   /* that outage */
     bool is_under_load, is_disturbed; /* in this second */
 };
 
@@ -143,7 +143,8 @@ static uint32_t blocker_of(const struct sim_cluster *c, wg_partition_id p, uint3
     return blocker;
 }
 
-/* An exporter does not wait for another during a pause, or if it has most of its backlog itself. */
+/* An exporter does not wait for another during a pause, if the leader's configuration lacks it, or
+ * if it has most of its backlog itself. */
 static void note_wait(struct sim_backlogs *backlogs, uint32_t e, wg_partition_id p,
                       wg_position behind) {
     const struct sim_cluster *c = backlogs->c;
@@ -153,7 +154,8 @@ static void note_wait(struct sim_backlogs *backlogs, uint32_t e, wg_partition_id
         leader == NULL ? NULL : wg_node_exporter_metrics(leader, p);
     struct waits *waits = &backlogs->exporters[e].current_waits;
     waits->all++;
-    if (director != NULL && director->state != WG_EXPORTING_PAUSED &&
+    bool is_removed = (c->brokers[gauge.node]->unconfigured >> e & 1) != 0;
+    if (director != NULL && director->state != WG_EXPORTING_PAUSED && !is_removed &&
         sim_judges_last_position(c->judges, p) - gauge.delivered > behind / 2) {
         waits->by_exporter[blocker_of(c, p, e)]++;
     }

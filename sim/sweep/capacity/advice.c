@@ -72,7 +72,8 @@ static struct capacity_verdict verdict_on_room(const struct capacity_answer *ans
     if (capacity_note_against_disks(answer) != 0) {
         return unknown(DOUBT_IGNORED_SETTING,
                        wg_phrase("It is unknown whether the disks suffice for %s, because the "
-                                 "estimate ignores a setting", purpose));
+                                 "estimate ignores a setting",
+                                 purpose));
     }
     if (doubt != NULL) {
         return unknown(answer->rates.problem.text[0] != '\0' ? DOUBT_UNMEASURED_RATES
@@ -80,9 +81,8 @@ static struct capacity_verdict verdict_on_room(const struct capacity_answer *ans
                        wg_phrase("It is unknown whether the %s disks suffice for %s, because %s",
                                  wg_size(cluster->disk_bytes).text, purpose, doubt));
     }
-    return (struct capacity_verdict){
-        .text = wg_phrase("The %s disks are large enough for %s",
-                          wg_size(cluster->disk_bytes).text, purpose)};
+    return (struct capacity_verdict){.text = wg_phrase("The %s disks are large enough for %s",
+                                                       wg_size(cluster->disk_bytes).text, purpose)};
 }
 
 static struct capacity_verdict verdict_on_brokers(const struct capacity_answer *answer) {
@@ -113,11 +113,13 @@ static struct capacity_verdict verdict_on_brokers(const struct capacity_answer *
                                    answer->rates.state.growth > 0 ? "state" : "log"))
                    : unknown(DOUBT_UNKNOWN_DISK_SIZE,
                              wg_phrase("It is unknown whether the disks suffice for %s, because "
-                                       "their size is unknown", purpose));
+                                       "their size is unknown",
+                                       purpose));
     }
     if (f->rejects_from_start) {
         return bad(wg_phrase("These brokers reject every command from the start, because their %s "
-                             "disks cannot keep %s free", wg_size(cluster->disk_bytes).text,
+                             "disks cannot keep %s free",
+                             wg_size(cluster->disk_bytes).text,
                              wg_size(sim_disk_reserve(cluster)).text));
     }
     if (f->full_without_outage >= 0) {
@@ -346,9 +348,12 @@ struct capacity_changes capacity_changes_of(const struct capacity_answer *answer
     if (!answer->rates.known) {
         return changes;
     }
+    for (; changes.count < answer->causes.count; changes.count++) {
+        changes.all[changes.count] = answer->causes.changes[changes.count];
+    }
     add_disk_changes(answer, &changes);
     add_volume_change(answer, &changes);
-    if (answer->forecast.is_overloaded) {
+    if (answer->forecast.is_overloaded && !answer->causes.has_setting) {
         add_partitions(answer, &changes);
     }
     for (uint32_t e = 0; e < scenario->exporter_count; e++) {

@@ -86,9 +86,10 @@ static void print_exporters(const struct capacity_answer *answer, FILE *out) {
     for (uint32_t e = 0; e < count; e++) {
         double records = capacity_duplicates_of(answer->scenario, &answer->rates, e).full_restart;
         if (records >= 0) {
-            print_row("", wg_phrase("%s: up to %s records if all brokers restart",
-                                    answer->scenario->exporters[e].id,
-                                    capacity_count(records).text), out);
+            print_row("",
+                      wg_phrase("%s: up to %s records if all brokers restart",
+                                answer->scenario->exporters[e].id, capacity_count(records).text),
+                      out);
         }
     }
     for (uint32_t e = 0; e < count; e++) {
@@ -105,8 +106,10 @@ static void print_exporters(const struct capacity_answer *answer, FILE *out) {
         }
         print_row(e == 0 ? "sink growth" : "", growth, out);
         if (sink->task.kind != WG_TASK_NONE) {
-            print_row("", wg_phrase("%s: %s %s", sink->exporter, wg_task_name(sink),
-                                    wg_task_pace_phrase(sink).text), out);
+            print_row("",
+                      wg_phrase("%s: %s %s", sink->exporter, wg_task_name(sink),
+                                wg_task_pace_phrase(sink).text),
+                      out);
         }
     }
 }
@@ -115,8 +118,12 @@ static void print_changes(const struct capacity_answer *answer, FILE *out) {
     struct capacity_changes changes = capacity_changes_of(answer);
     for (uint32_t i = 0; i < changes.count; i++) {
         const struct capacity_change *change = &changes.all[i];
-        fprintf(out, "%schange %s (%s) from %s to %s, %s\n", i == 0 ? "\n" : "", change->key,
-                change->deployment_key, change->from.text, change->to.text, change->reason.text);
+        struct wg_phrase text =
+            wg_phrase("change %s (%s) from %s to %s, %s", change->key, change->deployment_key,
+                      change->from.text, change->to.text, change->reason.text);
+        fputs(i == 0 ? "\n" : "", out);
+        wg_print_safe(text.text, out);
+        fputc('\n', out);
     }
 }
 
@@ -171,6 +178,10 @@ void capacity_print(const struct capacity_answer *answer, FILE *out) {
             answer->scenario->name, wg_counted(answer->rates.runs, "short run").text,
             capacity_time(answer->rates.load_time).text);
     fprintf(out, "%s.\n", capacity_verdict_of(answer).text.text);
+    struct wg_phrase why = capacity_causes_phrase(answer);
+    if (why.text[0] != '\0') {
+        print_row("why", why, out);
+    }
     print_shown(answer, out);
     print_notes(answer, true, out);
     fputc('\n', out);

@@ -14,11 +14,29 @@ struct capacity_note {
     const struct sim_caveat *caveat; /* of the scenario, or NULL */
 };
 
+struct capacity_change {
+    const char *key, *deployment_key; /* in a scenario; in Helm values or a broker's settings */
+    struct wg_phrase from, to, reason;
+};
+
+/* Why the disks fill without an outage, as far as experiments have shown. */
+#define CAPACITY_CAUSES 6u
+struct capacity_causes {
+    struct capacity_change changes[CAPACITY_CAUSES];
+    uint32_t count, suspects;
+    struct wg_phrase names; /* of the first cause */
+    bool is_one_setting;    /* that cause */
+    bool has_setting;       /* a cause is more than a whole exporter */
+    bool is_incomplete;
+    struct sim_settings *settings; /* owns the keys of `changes` */
+};
+
 struct capacity_answer {
     const struct sim_scenario *scenario;
     struct capacity_rates rates;
     struct capacity_forecast forecast;
     struct capacity_stores stores;
+    struct capacity_causes causes;
     struct capacity_note *notes;
     uint32_t note_count;
     const char *exact_path; /* of the scenario that confirms it; NULL if none is written */
@@ -43,13 +61,16 @@ struct capacity_forecast capacity_stated_forecast(const struct capacity_answer *
 /* Whether the note withholds the verdict or a steady size. It is then shown with the verdict. */
 bool capacity_note_is_decisive(const struct capacity_note *note);
 
+/* causes.c. After the notes; `deadline_ns` is a monotonic time. Returns as capacity_measure. */
+int capacity_find_causes(struct capacity_answer *answer, int64_t deadline_ns);
+/* The text of the row `why`; empty if there was nothing to try. */
+struct wg_phrase capacity_causes_phrase(const struct capacity_answer *answer);
+void capacity_causes_done(struct capacity_causes *causes);
+
 /* advice.c */
-#define CAPACITY_CHANGES (5 + 4 * SIM_EXPORTERS_MAX)
+#define CAPACITY_CHANGES (5 + CAPACITY_CAUSES + 4 * SIM_EXPORTERS_MAX)
 struct capacity_changes {
-    struct capacity_change {
-        const char *key, *deployment_key; /* in a scenario; in Helm values or a broker's settings */
-        struct wg_phrase from, to, reason;
-    } all[CAPACITY_CHANGES];
+    struct capacity_change all[CAPACITY_CHANGES];
     uint32_t count;
 };
 struct capacity_changes capacity_changes_of(const struct capacity_answer *answer);

@@ -34,8 +34,8 @@ static json_t *instances_json(const struct capacity_rates *rates) {
     }
     return json_pack("{s:o, s:o, s:o, s:b, s:f, s:o}", "count", whole(state->open), "lifetime_ns",
                      nanoseconds(state->lifetime), "bytes_each", whole(state->bytes_each), "stated",
-                     state->is_stated, "endless_share", state->endless_share,
-                     "unsimulated_bytes", whole(state->unsimulated));
+                     state->is_stated, "endless_share", state->endless_share, "unsimulated_bytes",
+                     whole(state->unsimulated));
 }
 
 static json_t *full_range_json(const struct capacity_forecast *f) {
@@ -97,9 +97,9 @@ static json_t *duplicates_json(const struct capacity_answer *answer) {
         json_array_append_new(
             list, json_pack("{s:o, s:o, s:o, s:o, s:o, s:o}", "exporter",
                             wg_json_text(answer->scenario->exporters[e].id), "min",
-                            whole(range.most < 0 ? range.most : 0), "typical",
-                            whole(range.typical), "max", whole(range.most), "full_restart_max",
-                            whole(range.full_restart), "stores_twice", stores_twice));
+                            whole(range.most < 0 ? range.most : 0), "typical", whole(range.typical),
+                            "max", whole(range.most), "full_restart_max", whole(range.full_restart),
+                            "stores_twice", stores_twice));
     }
     return list;
 }
@@ -197,6 +197,7 @@ static json_t *ignored_json(const struct capacity_answer *answer) {
 }
 
 json_t *capacity_json(const struct capacity_answer *answer) {
+    struct wg_phrase why = capacity_causes_phrase(answer);
     const struct capacity_forecast stated = capacity_stated_forecast(answer), *f = &stated;
     json_t *texts = sim_must(json_array());
     for (uint32_t i = 0; i < answer->note_count; i++) {
@@ -236,6 +237,7 @@ json_t *capacity_json(const struct capacity_answer *answer) {
                   {"growth_speeds_up", answer->rates.accelerates != NULL
                                            ? json_string(answer->rates.accelerates)
                                            : json_null()},
+                  {"why", why.text[0] != '\0' ? wg_json_text(why.text) : json_null()},
                   {"changes", changes_json(answer)},
                   {"notes", texts},
                   {"ignored_settings", ignored_json(answer)},

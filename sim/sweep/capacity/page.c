@@ -43,12 +43,17 @@ static void put_head(const struct capacity_answer *answer, FILE *out) {
         fputs("</dd></div>\n", out);
     }
     fputs("</dl>\n<p class=\"caveat\">These are estimates. The <a href=\"#assumptions\">assumptions"
-          "</a> say in which direction each may err.</p>\n", out);
+          "</a> say in which direction each may err.</p>\n",
+          out);
 }
 
 static void put_changes(const struct capacity_answer *answer, FILE *out) {
     struct capacity_changes changes = capacity_changes_of(answer);
+    struct wg_phrase why = capacity_causes_phrase(answer);
     fputs("<h2>Values to change</h2>\n", out);
+    if (why.text[0] != '\0') {
+        wg_html(out, "<p>Why: %s.</p>\n", why.text);
+    }
     if (changes.count == 0) {
         wg_html(out, "<p>%s</p>\n",
                 capacity_verdict_of(answer).is_bad ? "Unknown; see the notes below."
@@ -56,8 +61,9 @@ static void put_changes(const struct capacity_answer *answer, FILE *out) {
     }
     for (uint32_t i = 0; i < changes.count; i++) {
         const struct capacity_change *change = &changes.all[i];
-        wg_html(out, "<p class=\"apart\">Change <code>%s</code> from %s to <b>%s</b>, %s.<br>"
-                     "<small>In the scenario: <code>%s</code></small></p>\n",
+        wg_html(out,
+                "<p class=\"apart\">Change <code>%s</code> from %s to <b>%s</b>, %s.<br>"
+                "<small>In the scenario: <code>%s</code></small></p>\n",
                 change->deployment_key, change->from.text, change->to.text, change->reason.text,
                 change->key);
     }
@@ -142,9 +148,10 @@ static void put_chart(const struct capacity_answer *answer, struct capacity_mode
         wg_chart_key(out, "e0", "added by the outage");
     }
     fputs("</ul>\n", out);
-    wg_chart_row(out, "", "", CHART_HEIGHT,
-                 wg_phrase("disk use of up to %s; %s", capacity_size(wg_curve_most(&hit)).text,
-                           limit.text).text);
+    wg_chart_row(
+        out, "", "", CHART_HEIGHT,
+        wg_phrase("disk use of up to %s; %s", capacity_size(wg_curve_most(&hit)).text, limit.text)
+            .text);
     if (has_outage) {
         wg_chart_bar(out, "band", 100 * m->outage_at / end, 100 * m->outage_end / end, 0,
                      CHART_HEIGHT, NULL);
@@ -167,10 +174,9 @@ static void put_chart(const struct capacity_answer *answer, struct capacity_mode
 
 static void put_holder(const struct wg_html_table *table, const char *name, double time,
                        double growth, const char *note) {
-    struct wg_phrase cells[] = {wg_sentence(name),
-                                time == CAPACITY_NEVER ? wg_phrase("no limit")
-                                                       : capacity_time(time),
-                                capacity_size(time < 0 ? time : time * growth)};
+    struct wg_phrase cells[] = {
+        wg_sentence(name), time == CAPACITY_NEVER ? wg_phrase("no limit") : capacity_time(time),
+        capacity_size(time < 0 ? time : time * growth)};
     wg_html_row(table, cells, note);
 }
 
@@ -181,8 +187,9 @@ static void put_holders(const struct capacity_answer *answer, FILE *out) {
         "Only a snapshot outside a backup frees space, so this adds to any other time."};
     const struct capacity_forecast *f = &answer->forecast;
     double growth = answer->rates.log_bytes * answer->rates.replicas;
-    wg_html(out, "<h2>What holds the log</h2>\n<p>The log grows by %s an hour on a broker with %s. "
-                 "Each replica also takes up to three segments of %s more than it holds.</p>\n",
+    wg_html(out,
+            "<h2>What holds the log</h2>\n<p>The log grows by %s an hour on a broker with %s. "
+            "Each replica also takes up to three segments of %s more than it holds.</p>\n",
             capacity_size(3600 * growth).text, wg_counted(answer->rates.replicas, "replica").text,
             wg_size(answer->scenario->cluster.segment_bytes).text);
     struct wg_html_table table = wg_html_table(out, "Held for|>Up to|>Per broker");
@@ -246,8 +253,9 @@ static void put_assumptions(const struct capacity_answer *answer, FILE *out) {
         uint32_t own = scenario->workloads[i].variable_bytes;
         variables = own > variables ? own : variables;
     }
-    wg_html(out, "<h2 id=\"assumptions\">Assumptions and notes</h2>\n<p>The figures are "
-                 "extrapolated from %s of a simulated cluster under a constant load",
+    wg_html(out,
+            "<h2 id=\"assumptions\">Assumptions and notes</h2>\n<p>The figures are "
+            "extrapolated from %s of a simulated cluster under a constant load",
             wg_counted(answer->rates.runs, "short run").text);
     if (variables > 0) {
         wg_html(out, ", with up to %s of variables per instance", wg_size(variables).text);
@@ -267,8 +275,10 @@ static void put_assumptions(const struct capacity_answer *answer, FILE *out) {
               out);
         return;
     }
-    wg_html(out, "</ol>\n<p class=\"apart\">To confirm the figures, simulate every record of %s of "
-                 "load:</p>\n", capacity_time(answer->forecast.load_until).text);
+    wg_html(out,
+            "</ol>\n<p class=\"apart\">To confirm the figures, simulate every record of %s of "
+            "load:</p>\n",
+            capacity_time(answer->forecast.load_until).text);
     char *path = wg_shell_word(answer->exact_path);
     wg_html_copy(out, wg_phrase("waggle run %s", path).text);
     free(path);

@@ -74,13 +74,12 @@ static bool run_paused(struct capacity_bench *bench, const struct capacity_probe
     capacity_variant_init(&variant, bench->scenario, "backlog");
     const struct sim_cluster_options *cluster = &variant.scenario.cluster;
     double wanted = DRAIN_SECONDS * (double)sim_costs_export_limit(cluster) / rates->records;
-    double affordable =
-        least(SECOND_RECORDS / rates->records, SECOND_BYTES / rates->log_bytes) /
-        cluster->partitions;
+    double affordable = least(SECOND_RECORDS / rates->records, SECOND_BYTES / rates->log_bytes) /
+                        cluster->partitions;
     wanted = variant.scenario.exporter_count > 0 ? wanted : 0;
     /* A user's own exporter can be far slower to run than the simulator. */
-    double seconds = cli_is_foreign(bench->scenario) ? 0.8 * wanted
-                                                     : most(wanted, 4 * first->load_time);
+    double seconds =
+        cli_is_foreign(bench->scenario) ? 0.8 * wanted : most(wanted, 4 * first->load_time);
     seconds = least(seconds, affordable);
     seconds = most(seconds, 2 * first->load_time);
     probe->load_time = round_up(least(seconds, 2 * longest_load(cluster)));
@@ -268,8 +267,8 @@ static void measure_sinks(struct capacity_bench *bench, const struct capacity_pr
     capacity_variant_done(&variant);
 }
 
-static void measure(struct capacity_bench *bench, struct capacity_probe *first,
-                    struct capacity_probe *second) {
+static void measure_log(struct capacity_bench *bench, struct capacity_probe *first,
+                        struct capacity_probe *second) {
     struct capacity_rates *rates = bench->rates;
     double factor = 1;
     if (!run_undisturbed(bench, first)) {
@@ -289,15 +288,23 @@ static void measure(struct capacity_bench *bench, struct capacity_probe *first,
     }
     rates->exported = ran ? export_rate_of(second->result.usage) : 0;
     read_state(bench->scenario, first, ran && factor == 1 ? second : NULL, rates);
+}
+
+static void measure_rest(struct capacity_bench *bench, const struct capacity_probe *first) {
+    const struct capacity_rates *rates = bench->rates;
     capacity_measure_acceleration(bench, first);
     measure_sinks(bench, first);
     if (rates->exported > 0 && capacity_has_known_service(bench->scenario, rates)) {
         measure_buffer(bench);
     }
+    if (bench->status == CLI_OK) {
+        capacity_find_snapshot_times(bench);
+        capacity_measure_copies(bench, &first->result);
+    }
 }
 
-int capacity_measure(const struct sim_scenario *scenario, int64_t budget_ns,
-                     struct capacity_rates *ret_rates) {
+static int measure(const struct sim_scenario *scenario, int64_t budget_ns, bool is_whole,
+                   struct capacity_rates *ret_rates) {
     struct capacity_bench bench = {.scenario = scenario,
                                    .folder = cli_scratch_folder(),
                                    .budget = budget_ns,
@@ -319,16 +326,25 @@ int capacity_measure(const struct sim_scenario *scenario, int64_t budget_ns,
             ret_rates->never_acknowledges = scenario->exporters[e].id;
         }
     }
-    measure(&bench, &first, &second);
-    if (ret_rates->known && bench.status == CLI_OK) {
-        capacity_find_snapshot_times(&bench);
-        capacity_measure_copies(&bench, &first.result);
+    measure_log(&bench, &first, &second);
+    if (ret_rates->known && is_whole) {
+        measure_rest(&bench, &first);
     }
     wg_run_result_done(&first.result);
     wg_run_result_done(&second.result);
     cli_remove_folder(bench.folder);
     free(bench.folder);
     return bench.status;
+}
+
+int capacity_measure(const struct sim_scenario *scenario, int64_t budget_ns,
+                     struct capacity_rates *ret_rates) {
+    return measure(scenario, budget_ns, true, ret_rates);
+}
+
+int capacity_measure_log(const struct sim_scenario *scenario, int64_t budget_ns,
+                         struct capacity_rates *ret_rates) {
+    return measure(scenario, budget_ns, false, ret_rates);
 }
 
 void capacity_rates_done(struct capacity_rates *rates) {

@@ -8,6 +8,9 @@
  * nothing; otherwise the exit code for an interruption or an internal error. */
 int capacity_measure(const struct sim_scenario *scenario, int64_t budget_ns,
                      struct capacity_rates *ret_rates);
+/* The same for only those rates on which the size of the log depends without an outage. */
+int capacity_measure_log(const struct sim_scenario *scenario, int64_t budget_ns,
+                         struct capacity_rates *ret_rates);
 void capacity_rates_done(struct capacity_rates *rates);
 
 /* False if the exporter's filters were measured to pass hardly any records. */

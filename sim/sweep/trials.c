@@ -4,6 +4,7 @@
 #include "sim/sweep/trials.h"
 
 #include "reports/figures/figure_table.h"
+#include "reports/figures/usage.h"
 #include "reports/result_json.h"
 #include "reports/verdict/actions.h"
 #include "reports/verdict/steps.h"
@@ -201,20 +202,15 @@ static uint32_t faults_begun(const struct wg_run_result *run) {
     return count;
 }
 
-static double instances_begun(const struct wg_run_result *run) {
-    static const char *const fates[] = {"completedInstances", "cancelledInstances",
-                                        "openInstances"};
-    uint64_t count = 0;
-    for (size_t i = 0; i < SIM_COUNT_OF(fates); i++) {
-        count += wg_figure_read(wg_figure_named(fates[i]), run, NULL).value;
-    }
-    return (double)count;
+static double load_shed(const struct wg_run_result *run) {
+    const struct wg_usage *usage = run->usage;
+    return usage == NULL ? 0
+                         : (double)(usage->requests.rejected_creations + usage->requests.timed_out);
 }
 
-/* Arrivals are random, so the difference must also exceed two standard deviations. */
 static bool has_less_load(const struct wg_run_result *run, const struct wg_run_result *original) {
-    double load = instances_begun(original), lacking = load - instances_begun(run);
-    return lacking > SLIGHTLY_LESS_LOAD * load && lacking * lacking > 4 * load;
+    double load = (double)wg_run_counter(original, "client.instancesCreated").value;
+    return load_shed(run) - load_shed(original) > SLIGHTLY_LESS_LOAD * load;
 }
 
 /* A default is no remedy if it only keeps the load, a fault or a step from taking place. */

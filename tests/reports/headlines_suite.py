@@ -126,7 +126,7 @@ faults: [{ at: 10m, fault: sink.down, for: 55m }]
         worst = max(run["duplicates"][0]["figures"]["stored_twice"] for run in runs)
         both = [run["figures"]["stored_twice"] for run in runs]
         page = self.page(self.text("page.html"))
-        limit = rf"^FAIL ?stored twice \(a\) {worst:,} at worst, due to failover limit 3 "
+        limit = rf"^why.* FAIL ?stored twice \(a\) {worst:,} at worst, due to failover limit 3 "
         self.assertRegex(words(page.find(SUMMARY)), limit)
         seed = re.search(r"--seed (\d+)", words(page.find(SUMMARY)))[1]
         named = next(run for run in runs if run["seed"] == int(seed))

@@ -118,7 +118,9 @@ def test_an_experiment_compares_the_partition_that_its_row_names(run):
     cluster = {"brokers": 3, "partitions": 3, "replicationFactor": 1}
     expect = limit("timeWithoutLeader", max="10s")
     said = run("--why", code=1, cluster=cluster, workload=load("70s"), faults=kills, expect=expect)
-    assert re.search(r"why partition 1 had no leader for \d+ s: 0 s without broker.kill at 5", said)
+    assert re.search(
+        r"why partition 1 had no leader for \d+ s: .* 0 s without broker.kill at 5", said
+    )
 
 
 def outage(start, length, fault="sink.down"):
@@ -138,7 +140,10 @@ def with_known_cause(kind, draw):
         return {**late, "faults": faults}, r"several of .*sink.down.* cause it, and removing one"
     if kind == "load":
         slow = {"cluster": {"exportRate": "10/s"}, "faults": [blip, {**blip, "at": "2s"}]}
-        return {**late, **slow}, r".* with the default cluster.exportRate \(instead of 10/s\) (?!and)"
+        return {
+            **late,
+            **slow,
+        }, r".* with the default cluster.exportRate \(instead of 10/s\) (?!and)"
     if kind == "narrow":  # the shorter outage alone is better by less than a third
         faults = [outage(start, length), outage(start + length + 10, length - 5, "exporting.pause")]
         return {**late, "faults": faults}, r"[\d.]+ s without sink.down (?!and)"

@@ -91,7 +91,7 @@ def test_a_removed_exporter_did_not_wait_for_another(run):
     load = [{"process": "one-task", "rate": "2/s", "until": "2m"}]
     said = run("--verbose", code=0, exporters=exporters, faults=faults, workload=load, expect=[])
     assert "waited for" not in said
-    assert re.search(r"\(legacy\): [\d.]+ s without exporter.unconfigure", first_row(said))
+    assert re.search(r"\(legacy\): [\d. s]+ without exporter.unconfigure", first_row(said))
 
 
 def test_settings_that_only_help_together_are_named_together(run):
@@ -122,11 +122,12 @@ def test_an_invalid_default_is_skipped(run):
 
 
 def test_a_default_that_only_sheds_load_is_no_remedy(run):
-    cluster = {"flowControl": {"write": {"enabled": True, "limit": 9000}}}
-    load = [{"process": "one-task", "rate": "80/s", "until": "6s"}]
-    said = run("--why", cluster=cluster, workload=load, expect=limit("committed", max=1))
+    load = [{"process": "one-task", "rate": "20/s", "until": "20s", "variables": "100KiB"}]
+    said = run(
+        "--why", cluster={"disk": {"size": "2GiB"}}, workload=load, expect=limit("committed", max=1)
+    )
     assert causes() == []
-    assert "cannot be measured with the default cluster.flow" in " ".join(said.split()), answer()
+    assert "cannot be measured with the default cluster.disk.size" in " ".join(said.split())
 
 
 def test_a_setting_and_a_fault_are_both_named(run):

@@ -127,6 +127,32 @@ static struct wg_figure read_latency(const struct wg_run_result *run, const char
     return unknown;
 }
 
+static struct wg_figure percentile_of(const struct wg_percentiles *all, uint32_t which) {
+    int64_t ns = which == MEDIAN ? all->median_ns : all->p99_ns;
+    return all->count == 0 || ns < 0 ? unknown : (struct wg_figure){(uint64_t)ns, true};
+}
+
+static struct wg_figure read_responses(const struct wg_run_result *run, const char *,
+                                       uint32_t which) {
+    return percentile_of(&run->usage->service_levels.requests, which);
+}
+
+static struct wg_figure read_durations(const struct wg_run_result *run, const char *,
+                                       uint32_t which) {
+    return percentile_of(&run->usage->service_levels.instances, which);
+}
+
+static struct wg_figure read_failed_backups(const struct wg_run_result *run, const char *,
+                                            uint32_t) {
+    const struct wg_backup_levels *all = &run->usage->service_levels.backups;
+    return (struct wg_figure){all->failed, all->requested > 0};
+}
+
+static struct wg_figure read_backup_age(const struct wg_run_result *run, const char *, uint32_t) {
+    const struct wg_backup_levels *all = &run->usage->service_levels.backups;
+    return (struct wg_figure){(uint64_t)all->greatest_age_ns, all->failed < all->requested};
+}
+
 static struct wg_figure read_incidents(const struct wg_run_result *run, const char *exporter,
                                        uint32_t which) {
     (void)which;
@@ -362,6 +388,18 @@ static enum wg_absence explain_latency(const struct wg_run_result *run, const ch
     return is_owed ? WG_NEVER_ENDED : WG_NOTHING_TO_MEASURE;
 }
 
+static enum wg_absence explain_responses(const struct wg_run_result *run, const char *) {
+    return run->usage->service_levels.requests.count > 0 ? WG_NEVER_ENDED : WG_NOTHING_TO_MEASURE;
+}
+
+static enum wg_absence explain_durations(const struct wg_run_result *run, const char *) {
+    return run->usage->service_levels.instances.count > 0 ? WG_NEVER_ENDED : WG_NOTHING_TO_MEASURE;
+}
+
+static enum wg_absence explain_backup_age(const struct wg_run_result *run, const char *) {
+    return run->usage->service_levels.backups.failed > 0 ? WG_NEVER_ENDED : WG_NOTHING_TO_MEASURE;
+}
+
 static enum wg_absence explain_attempts(const struct wg_run_result *run, const char *exporter) {
     bool has_failed = retry_counter(run, exporter, sim_counter_least_attempts).known;
     return has_failed ? WG_NOT_MEASURED : WG_NOTHING_TO_MEASURE;
@@ -375,10 +413,31 @@ static enum wg_absence explain_steady_size(const struct wg_run_result *run, cons
 /* --- the table -------------------------------------------------------------------------------- */
 
 #define UNTESTED "the load ended before a partition served requests again"
+#define NO_REQUEST "no request was sent, apart from polls and deployments"
+#define NO_INSTANCE "no instance started, or all were cancelled"
+#define NO_BACKUP "no backup was requested"
 
 static const struct wg_figure_source
     leaders = {.read = read_leaders},
     requests = {read_requests, false, {[WG_NOTHING_TO_MEASURE] = "no request was sent"}, nullptr},
+    median_responses = {read_responses,
+                        false,
+                        {"more than half of the requests failed", NO_REQUEST},
+                        explain_responses},
+    slow_responses = {read_responses,
+                      false,
+                      {"more than 1% of the requests failed", NO_REQUEST},
+                      explain_responses},
+    median_durations = {read_durations,
+                        false,
+                        {"more than half of the instances never completed", NO_INSTANCE},
+                        explain_durations},
+    long_durations = {read_durations,
+                      false,
+                      {"more than 1% of the instances never completed", NO_INSTANCE},
+                      explain_durations},
+    failed_backups = {read_failed_backups, false, {[WG_NOTHING_TO_MEASURE] = NO_BACKUP}, nullptr},
+    backup_ages = {read_backup_age, false, {"no backup completed", NO_BACKUP}, explain_backup_age},
     disruptions = {read_disruption,
                    false,
                    {"the disruption did not end", "no request was sent", UNTESTED},
@@ -461,6 +520,13 @@ const struct wg_named_figure wg_named_figures[] = {
     {"rejectedRequests", WG_UNIT_COUNT, &requests, REJECTED, "number of rejected requests"},
     {"rejectedCreations", WG_UNIT_COUNT, &requests, REJECTED_CREATIONS,
      "number of rejected requests to create an instance"},
+    {"requestLatencyMedian", WG_UNIT_NS, &median_responses, MEDIAN, "median latency of requests"},
+    {"requestLatencyP99", WG_UNIT_NS, &slow_responses, PERCENTILE_99,
+     "99th percentile of the latency of requests"},
+    {"instanceDurationMedian", WG_UNIT_NS, &median_durations, MEDIAN,
+     "median duration of instances"},
+    {"instanceDurationP99", WG_UNIT_NS, &long_durations, PERCENTILE_99,
+     "99th percentile of the duration of instances"},
     {"longestDisruption", WG_UNIT_NS, &disruptions, 0, "longest disruption of processing"},
     {"processingRecovery", WG_UNIT_NS, &processing, FROM_START,
      "time from a fault until processing recovered"},
@@ -473,6 +539,8 @@ const struct wg_named_figure wg_named_figures[] = {
     {"brokerCatchUp", WG_UNIT_NS, &restarts, 0,
      "longest time from a broker's restart until it had caught up"},
     {"longestStep", WG_UNIT_NS, &steps, 0, "longest duration of a step"},
+    {"failedBackups", WG_UNIT_COUNT, &failed_backups, 0, "number of failed backups"},
+    {"backupAge", WG_UNIT_NS, &backup_ages, 0, "greatest age of the newest complete backup"},
     {"committed", WG_UNIT_COUNT, &totals, COMMITTED, "number of committed records"},
     {"exported", WG_UNIT_COUNT, &totals, EXPORTED, "number of deliveries to all exporters"},
     {"deliveredAgain", WG_UNIT_COUNT, &deliveries, WG_FIGURE_DELIVERED_AGAIN,

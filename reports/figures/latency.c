@@ -28,13 +28,17 @@ void wg_latency_add(struct wg_latency *latency, int64_t ns, uint64_t times) {
     latency->max_ns = ns > latency->max_ns ? ns : latency->max_ns;
 }
 
-int64_t wg_latency_quantile(const struct wg_latency *latency, uint32_t percent) {
-    uint64_t rank = (latency->count * percent + 99) / 100, seen = 0;
+int64_t wg_latency_at_rank(const struct wg_latency *latency, uint64_t rank) {
+    uint64_t seen = 0;
     uint32_t bucket = 0;
     while (bucket + 1 < WG_LATENCY_BUCKETS && seen + latency->buckets[bucket] < rank) {
         seen += latency->buckets[bucket++];
     }
     return middle_of(bucket) < latency->max_ns ? middle_of(bucket) : latency->max_ns;
+}
+
+int64_t wg_latency_quantile(const struct wg_latency *latency, uint32_t percent) {
+    return wg_latency_at_rank(latency, (latency->count * percent + 99) / 100);
 }
 
 void wg_latency_store(const struct wg_latency *latency, struct wg_result_latency *result) {

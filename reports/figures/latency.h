@@ -15,6 +15,8 @@ struct wg_latency {
 };
 
 void wg_latency_add(struct wg_latency *latency, int64_t ns, uint64_t times);
+/* The nth shortest, from 1. */
+int64_t wg_latency_at_rank(const struct wg_latency *latency, uint64_t rank);
 /* What that share of all took at most; 0 if there are none. */
 int64_t wg_latency_quantile(const struct wg_latency *latency, uint32_t percent);
 /* Fills in the figures of a result, and its histogram: "FIRST BUCKET: COUNT COUNT ...". */

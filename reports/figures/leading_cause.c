@@ -144,7 +144,8 @@ static const struct {
 bool wg_figure_needs_leader(const char *figure) {
     static const char *const names[] = {"longestDisruption",  "processingRecovery",
                                         "exportingRecovery",  "failedRequests",
-                                        "failedRequestShare", "timedOutRequests"};
+                                        "failedRequestShare", "timedOutRequests",
+                                        "requestLatencyP99",  "instanceDurationP99"};
     bool found = false;
     for (size_t i = 0; i < sizeof names / sizeof *names; i++) {
         found |= strcmp(names[i], figure) == 0;

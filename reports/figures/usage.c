@@ -105,7 +105,7 @@ json_t *wg_usage_to_json(const struct wg_usage *usage) {
     for (uint32_t i = 0; i < usage->backlog_count; i++) {
         json_array_append_new(backlogs, wg_backlog_to_json(&usage->backlogs[i]));
     }
-    return sim_must(json_pack("{s:I, s:I, s:o, s:o, s:o, s:o, s:b, s:o, s:o*}", "disk_bytes",
+    return sim_must(json_pack("{s:I, s:I, s:o, s:o, s:o, s:o, s:b, s:o, s:o*, s:o*}", "disk_bytes",
                               (json_int_t)usage->disk_bytes, "reserve_bytes",
                               (json_int_t)usage->reserve_bytes, "brokers", brokers, "full",
                               wg_full_time_to_json(&usage->full), "requests",
@@ -113,7 +113,8 @@ json_t *wg_usage_to_json(const struct wg_usage *usage) {
                               "optimistic_costs", usage->optimistic_costs, "sinks",
                               wg_sinks_to_json(usage->sinks, usage->sink_count), "instances",
                               usage->instances.started > 0 ? instances_to_json(&usage->instances)
-                                                           : NULL));
+                                                           : NULL,
+                              "service_levels", wg_service_levels_to_json(&usage->service_levels)));
 }
 
 /* --- reading ---------------------------------------------------------------------------------- */
@@ -197,6 +198,7 @@ struct wg_usage *wg_usage_from_json(const json_t *object) {
                                .requests = requests_of(json_object_get(object, "requests")),
                                .backlog_count = (uint32_t)json_array_size(backlogs)};
     usage->instances = instances_of(json_object_get(object, "instances"));
+    usage->service_levels = wg_service_levels_from_json(json_object_get(object, "service_levels"));
     usage->brokers = sim_must_zeros((usage->broker_count + 1) * sizeof *usage->brokers);
     usage->backlogs = sim_must_zeros((usage->backlog_count + 1) * sizeof *usage->backlogs);
     for (uint32_t i = 0; i < usage->broker_count; i++) {

@@ -4,6 +4,7 @@
 #define WG_REPORTS_USAGE_H
 
 #include "reports/figures/growth.h"
+#include "reports/figures/service_levels.h"
 
 #include <stdint.h>
 
@@ -86,6 +87,7 @@ struct wg_usage {
     struct wg_growth *sinks; /* by exporter; none in older results */
     uint32_t sink_count;
     struct wg_instance_usage instances;
+    struct wg_service_levels service_levels;
 };
 
 /* "disk_full" */

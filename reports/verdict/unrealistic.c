@@ -24,8 +24,14 @@ static const char *const on_duplicates[] = {"delivered again", "stored twice", "
                                             nullptr};
 static const char *const on_steps[] = {"longest step", nullptr};
 static const char *const on_outages[] = {
-    "longest disruption", "time without leader", "failed request", "rejected ", "timed out",
-    nullptr};
+    "longest disruption", "time without leader", "failed request",    "rejected ",
+    "timed out",          "request latency",     "instance duration", nullptr};
+
+/* Assumed, not measured: what a real gateway, network and broker may add to the model's times. */
+static const struct {
+    const char *names[2];
+    int64_t ns;
+} overheads[] = {{{"request latency"}, 250'000'000}, {{"instance duration"}, 1'000'000'000}};
 
 struct search {
     const struct wg_limit *limit;
@@ -67,10 +73,10 @@ static void find_fast_exporter(const struct search *search, const char *exporter
     if (wg_limit_is_one_of(limit, wg_limits_on_space) ||
         (wg_limit_is_one_of(limit, wg_limits_on_export_speed) &&
          (limit->exporter == nullptr || strcmp(limit->exporter, exporter) == 0))) {
-        struct wg_limit_doubt doubt = {
-            .doubt = DOUBT_FAST_EXPORTER,
-            .gap.exporter = exporter,
-            .brief = wg_phrase("%s exports unrealistically fast", exporter)};
+        struct wg_limit_doubt doubt = {.doubt = DOUBT_FAST_EXPORTER,
+                                       .gap.exporter = exporter,
+                                       .brief =
+                                           wg_phrase("%s exports unrealistically fast", exporter)};
         search->visit(search->ctx, limit, &doubt);
     }
 }
@@ -96,6 +102,17 @@ static void find_endless_loop(const struct search *search, const char *message) 
     }
 }
 
+static void find_narrow_margin(const struct search *search, int64_t overhead) {
+    const struct wg_limit *limit = search->limit;
+    if (limit->max - limit->value.value >= (uint64_t)overhead) {
+        return;
+    }
+    struct wg_phrase detail = wg_phrase("latencies are not calibrated (a real cluster may add %s)",
+                                        wg_span(overhead).text);
+    struct wg_limit_doubt doubt = {.doubt = DOUBT_UNCALIBRATED_LATENCY, .detail = detail.text};
+    search->visit(search->ctx, limit, &doubt);
+}
+
 void wg_each_unrealistic_cause(const struct wg_run_result *run, const struct wg_limit *limit,
                                wg_doubt_visitor *visit, void *ctx) {
     struct search search = {limit, visit, ctx};
@@ -110,6 +127,11 @@ void wg_each_unrealistic_cause(const struct wg_run_result *run, const struct wg_
             find_fixed_flush(&search, own);
         } else if (wg_warning_kind(own) == DOUBT_ENDLESS_LOOP) {
             find_endless_loop(&search, own->message);
+        }
+    }
+    for (size_t i = 0; i < sizeof overheads / sizeof *overheads; i++) {
+        if (wg_limit_is_one_of(limit, overheads[i].names)) {
+            find_narrow_margin(&search, overheads[i].ns);
         }
     }
     find_fast_steps(&search, run);

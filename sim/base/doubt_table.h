@@ -176,6 +176,11 @@ DOUBT(SLOW_READER, "slow-reader", WARNING, .untested = WG_GAP_GROWING_BACKLOG,
 DOUBT(FAST_STEP, "fast-step", WARNING, .untested = WG_GAP_UNREALISTIC_FIGURE,
       .meaning = "A limit was met by a step that is faster than in a real cluster.",
       .remedy = "remove that limit, and time the step in a real cluster")
+DOUBT(UNCALIBRATED_LATENCY, "uncalibrated-latency", WARNING, .untested = WG_GAP_UNREALISTIC_FIGURE,
+      .meaning = "A limit on request latency or instance duration was met so narrowly that the "
+                 "overhead of a real cluster could exceed it.",
+      .brief = "latencies are not calibrated",
+      .remedy = "raise that limit, or compare the figure between runs with `waggle diff`")
 DOUBT(FAST_EXPORTER, "fast-exporter", WARNING, .untested = WG_GAP_UNREALISTIC_FIGURE,
       .warns = WG_WARNS_OF_LIMITS,
       .meaning = "A limit was met by an exporter that is faster than a real one.",

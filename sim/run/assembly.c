@@ -5,6 +5,7 @@
 #include "sim/run/faults/delay_points.h"
 #include "sim/run/faults/fault.h"
 #include "sim/run/observers/named_trace.h"
+#include "sim/run/operator/backup_levels.h"
 #include "sim/run/operator/operator.h"
 #include "sim/run/scenario_end.h"
 #include "sim/run/segment_ends.h"
@@ -163,6 +164,7 @@ static const struct sim_cluster_hooks hooks = {
     .log_sizes_fact = sim_log_sizes_fact,
     .log_sizes_snapshot = sim_log_sizes_snapshot,
     .usage_fact = sim_usage_fact,
+    .store_fact = sim_backup_levels_fact,
     .usage_snapshot = sim_usage_snapshot,
     .availability_fact = sim_availability_fact,
     .availability_claim = sim_availability_claim,

@@ -4,6 +4,7 @@
 #include "sim/exporter_host/plugin_metrics.h"
 #include "sim/judges/gauges.h"
 #include "sim/judges/lookup.h"
+#include "sim/run/operator/backup_levels.h"
 #include "sim/run/operator/operator.h"
 #include "sim/run/story/availability.h"
 #include "sim/run/story/delays.h"
@@ -96,6 +97,8 @@ void sim_end_scenario(struct sim_cluster *c) {
     if (c->t0 > 0) {
         end->availability = sim_availability_finish(c->availability);
         sim_operator_fill_restarts(c, end->availability);
+        end->usage->service_levels.requests = sim_availability_latencies(c->availability);
+        end->usage->service_levels.backups = sim_backup_levels(c);
     }
     c->scenario_end = end;
 }

@@ -24,7 +24,8 @@ static const char *const on_broker_logs[] = {"broker log peak", nullptr};
 static const char *const on_state[] = {"snapshot peak", "state peak", nullptr};
 static const char *const on_disk[] = {"disk peak", nullptr};
 static const char *const on_full_disk[] = {"disk full time", nullptr};
-static const char *const on_requests[] = {"failed request", "rejected ", "timed out", nullptr};
+static const char *const on_requests[] = {"failed request",  "rejected ",         "timed out",
+                                          "request latency", "instance duration", nullptr};
 
 static bool is_disturbed(const struct sim_scenario *scenario) {
     return scenario->fault_count > 0 || scenario->step_count > 0 || scenario->nemesis.on;

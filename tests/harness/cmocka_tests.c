@@ -112,6 +112,7 @@ static void runs_twice(uint64_t seed) {
     assert_waggle_passes(second);
     assert_int_equal(wg_harness_figure(first, "committed", NULL),
                      wg_harness_figure(second, "committed", NULL));
+    assert_true(wg_harness_figure(first, "requestLatencyP99", NULL) > 0);
 }
 
 /* For the library, this is the same as stop() of cmocka 2. */

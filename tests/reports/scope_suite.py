@@ -63,6 +63,10 @@ steps: [{ at: 10s, do: disableExporter, exporter: b }]
     + load()
     + RECORDER
     + "steps: [{ at: 5s, do: takeBackup, backup: 1 }, { at: 10s, do: restoreBackup }]\n",
+    "a failed backup": "cluster: { backup: { store: simulated, every: 8s } }\n"
+    + load()
+    + RECORDER
+    + "faults: [{ at: 5s, fault: store.denied, for: 9s }]\n",
     "a general process": f"""
 processes: [{{ bpmn: "{ROOT}/scenarios/processes/claim.bpmn" }}]
 workload: [{{ process: claim, rate: 1/s, until: 10s, cancels: 30% }}]

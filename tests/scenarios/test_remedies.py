@@ -72,6 +72,11 @@ CASES = [
     ),
     case("slow-reader", gaps.ring(30), services=gaps.ring(200)["services"]),
     case("fast-step", gaps.scaling("30s"), expect=None),
+    case(
+        "uncalibrated-latency",
+        {"expect": limit("requestLatencyP99", "100ms")},
+        expect=limit("requestLatencyP99", "300ms"),
+    ),
     case("fast-exporter", gaps.remote_database(), cluster={"exportRate": "100/s"}),
     case(
         "known-defect",

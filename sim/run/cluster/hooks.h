@@ -86,6 +86,7 @@ struct sim_cluster_hooks {
     void (*log_sizes_snapshot)(struct sim_log_sizes *sizes, wg_node_id node,
                                const struct wg_claim *claim);
     void (*usage_fact)(struct sim_usage *usage, const struct sim_fact *fact);
+    void (*store_fact)(struct sim_cluster *c, const struct sim_fact *fact); /* OBJECT */
     void (*usage_snapshot)(struct sim_usage *usage, wg_node_id node);
     void (*availability_fact)(struct sim_availability *all, const struct sim_fact *fact);
     void (*availability_claim)(struct sim_availability *all, wg_node_id node,

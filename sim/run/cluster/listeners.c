@@ -65,12 +65,17 @@ static void keep_for_reports(struct sim_cluster *c, const struct sim_fact *fact)
     }
 }
 
+#define MEASURED_FACTS (SIM_USAGE_FACTS | SIM_AVAILABILITY_FACTS | 1ULL << SIM_FACT_OBJECT)
+
 static void measure(struct sim_cluster *c, const struct sim_fact *fact) {
     if ((SIM_USAGE_FACTS >> fact->kind & 1) != 0) {
         c->hooks->usage_fact(c->usage, fact);
     }
     if ((SIM_AVAILABILITY_FACTS >> fact->kind & 1) != 0) {
         c->hooks->availability_fact(c->availability, fact);
+    }
+    if (fact->kind == SIM_FACT_OBJECT) {
+        c->hooks->store_fact(c, fact);
     }
 }
 
@@ -87,7 +92,7 @@ static void __attribute__((noinline)) tell_all(struct sim_cluster *c, const stru
         if ((SIM_LOG_SIZES_FACTS >> fact->kind & 1) != 0) {
             c->hooks->log_sizes_fact(c->log_sizes, fact);
         }
-        if (((SIM_USAGE_FACTS | SIM_AVAILABILITY_FACTS) >> fact->kind & 1) != 0) {
+        if ((MEASURED_FACTS >> fact->kind & 1) != 0) {
             measure(c, fact);
         }
         sim_judges_fact(c->judges, fact);

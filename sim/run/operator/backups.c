@@ -9,6 +9,7 @@
 #include "sim/run/operator/parts.h"
 
 #include "sim/judges/response.h"
+#include "sim/run/operator/backup_levels.h"
 #include "sim/world/spec/step_table.h"
 #include "waggle/management.h"
 
@@ -245,6 +246,9 @@ void sim_backup_request(struct sim_cluster *c, uint32_t step, enum wg_admin_kind
     struct sim_backup_calls *calls = c->operator->backups;
     if (kind == WG_ADMIN_TAKE_BACKUP) {
         sim_past_uses(c, id);
+    }
+    if (kind == WG_ADMIN_TAKE_BACKUP && (step != SIM_NO_STEP || !c->operator->healing)) {
+        sim_backup_levels_requested(c, id);
     }
     calls->calls = sim_must_realloc(calls->calls, (calls->count + 1) * sizeof *calls->calls);
     struct backup_call *call = &calls->calls[calls->count];

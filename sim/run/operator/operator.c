@@ -41,6 +41,7 @@ void sim_operator_free(const struct sim_cluster *c) {
     sim_repairs_free(o->repairs);
     judge_deque_free(&o->progress);
     judge_deque_free(&o->step_times);
+    judge_deque_free(&o->requested_backups);
     free(o->restarts);
     judge_deque_free(&o->mistakes);
     judge_deque_free(&o->risks);

@@ -15,6 +15,7 @@
 #include "sim/run/faults/active.h"
 #include "sim/judges/response.h"
 #include "sim/exporter_host/refusals.h"
+#include "sim/run/operator/backup_levels.h"
 #include "sim/run/operator/scaling.h"
 #include "sim/sinks/services/services.h"
 #include "sim/world/spec/step_table.h"
@@ -190,6 +191,7 @@ static void go_back(struct sim_cluster *c, int64_t backup, bool are_blank) {
     }
     if (c->store != NULL) {
         sim_past_goes_back(c, backup);
+        sim_backup_levels_restored(c, backup);
     }
     if (backup != 0 || are_blank) {
         sim_scaling_reset(c, sim_restored_partitions(c, backup));

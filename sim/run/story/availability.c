@@ -302,6 +302,10 @@ static void fill_recoveries(const struct sim_availability *all, struct wg_availa
 
 void sim_availability_converged(struct sim_availability *all) { all->has_converged = true; }
 
+struct wg_percentiles sim_availability_latencies(const struct sim_availability *all) {
+    return sim_request_latencies(all->disruptions, all->c->now);
+}
+
 wg_time sim_time_without_leader(const struct sim_availability *all, wg_partition_id p) {
     const struct sim_periods *periods = sim_leaderless(all->leaders, p);
     wg_time total = 0, now = all->c->now;

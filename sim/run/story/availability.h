@@ -3,6 +3,7 @@
 #define SIM_STORY_AVAILABILITY_H
 
 #include "reports/figures/availability.h"
+#include "reports/figures/service_levels.h"
 #include "sim/base/facts.h"
 #include "waggle/trace.h"
 
@@ -23,6 +24,7 @@ void sim_availability_late(struct sim_availability *all, uint32_t exporter, wg_p
                            bool is_late, wg_time idle_before);
 /* The cluster has worked off the scenario. */
 void sim_availability_converged(struct sim_availability *all);
+struct wg_percentiles sim_availability_latencies(const struct sim_availability *all);
 /* So far, in total. */
 wg_time sim_time_without_leader(const struct sim_availability *all, wg_partition_id p);
 /* Once, at the end of the scenario. The caller owns the result. */

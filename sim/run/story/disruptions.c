@@ -2,6 +2,7 @@
  * all earlier ones have ended. */
 #include "sim/run/story/disruptions.h"
 
+#include "reports/figures/latency.h"
 #include "sim/base/memory.h"
 #include "sim/run/workload/workload.h"
 
@@ -13,7 +14,7 @@
 struct request {
     wg_time sent, ended; /* `ended` is 0 until then */
     wg_partition_id partition;
-    bool has_failed;
+    bool has_failed, is_timed;
 };
 
 struct partition {
@@ -25,6 +26,8 @@ struct sim_disruptions {
     struct judge_deque queue;
     uint64_t last_number; /* of the request at its end */
     wg_time longest;
+    struct wg_latency latencies; /* of the timed requests that succeeded */
+    uint64_t timed_failures;
     uint32_t partition_count;
     struct partition partitions[];
 };
@@ -81,22 +84,48 @@ static bool shows_outage(const struct sim_fact *end) {
            ((end->c & SIM_REPLY_ERROR) != 0 && (uint32_t)end->c != WG_ERR_MALFORMED_REQUEST);
 }
 
+/* Workers poll whether or not there is work, and clients deploy only to begin. */
+static bool is_timed(const struct sim_fact *request) {
+    uint8_t value_type = (uint8_t)(request->c >> 8);
+    return value_type != WG_VT_JOB_BATCH && value_type != WG_VT_DEPLOYMENT;
+}
+
+static void note_latency(struct sim_disruptions *all, const struct request *request) {
+    if (request->has_failed) {
+        all->timed_failures++;
+    } else {
+        wg_latency_add(&all->latencies, request->ended - request->sent, 1);
+    }
+}
+
 void sim_disruptions_fact(struct sim_disruptions *all, const struct sim_fact *fact) {
     uint64_t number = sim_request_number(fact->a);
     if (fact->kind == SIM_FACT_REQUEST) {
-        *(struct request *)judge_deque_push_blank(&all->queue) =
-            (struct request){.sent = fact->at, .partition = fact->partition};
+        *(struct request *)judge_deque_push_blank(&all->queue) = (struct request){
+            .sent = fact->at, .partition = fact->partition, .is_timed = is_timed(fact)};
         all->last_number = number;
         return;
     }
     struct request *own = queued(all, all->queue.count - 1 - (uint32_t)(all->last_number - number));
     own->ended = fact->at;
     own->has_failed = shows_outage(fact);
+    if (own->is_timed) {
+        note_latency(all, own);
+    }
     uint32_t done = 0;
     while (done < all->queue.count && queued(all, done)->ended != 0) {
         count_request(all, queued(all, done++));
     }
     judge_deque_pop_front(&all->queue, done);
+}
+
+struct wg_percentiles sim_request_latencies(const struct sim_disruptions *all, wg_time now) {
+    uint64_t unfinished = all->timed_failures;
+    for (uint32_t i = 0; i < all->queue.count; i++) {
+        const struct request *own = queued(all, i);
+        unfinished += own->is_timed && own->ended == 0 && now - own->sent > SLOW_RESPONSE;
+    }
+    return wg_percentiles_of(&all->latencies, unfinished);
 }
 
 wg_time sim_disruptions_finish(struct sim_disruptions *all) {

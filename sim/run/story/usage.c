@@ -4,6 +4,7 @@
 #include "sim/run/cluster/cluster.h"
 #include "sim/run/story/backlogs.h"
 #include "sim/run/story/footprint.h"
+#include "sim/run/story/instance_times.h"
 #include "sim/run/story/sink_growth.h"
 #include "sim/run/story/timeline.h"
 
@@ -35,6 +36,7 @@ struct sim_usage {
     struct sim_backlogs *backlogs;
     struct sim_sink_growth *growth;
     struct sim_footprint *footprint;
+    struct sim_instance_times *instance_times;
 };
 
 struct sim_usage *sim_usage_new(const struct sim_cluster *c) {
@@ -48,12 +50,16 @@ struct sim_usage *sim_usage_new(const struct sim_cluster *c) {
     return usage;
 }
 
-void sim_usage_attach(struct sim_usage *usage) { sim_sink_growth_attach(usage->growth); }
+void sim_usage_attach(struct sim_usage *usage) {
+    sim_sink_growth_attach(usage->growth);
+    usage->instance_times = sim_instance_times_new(usage->c);
+}
 
 void sim_usage_free(struct sim_usage *usage) {
     sim_backlogs_free(usage->backlogs);
     sim_sink_growth_free(usage->growth);
     sim_footprint_free(usage->footprint);
+    sim_instance_times_free(usage->instance_times);
     free(usage->brokers);
     free(usage);
 }
@@ -249,6 +255,7 @@ struct wg_usage *sim_usage_take(struct sim_usage *usage) {
     result->full = since_start(usage->full, c->t0);
     result->requests = requests_of(c);
     result->instances = sim_footprint_instances(usage->footprint);
+    result->service_levels.instances = sim_instance_durations(usage->instance_times);
     sim_backlogs_fill(usage->backlogs, result);
     sim_sink_growth_end_scenario(usage->growth);
     return result;

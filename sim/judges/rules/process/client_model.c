@@ -78,6 +78,8 @@ struct client_model {
     wg_position half_way;       /* its first record, if that is not the outcome of a command */
     wg_time next_check;         /* of the open instances */
     bool has_reported_stuck;
+    judge_instance_fn *watch;
+    void *watch_ctx;
 };
 
 static void release(void *state) {
@@ -90,6 +92,13 @@ static void release(void *state) {
     judge_map_free(&model->banned);
     judge_creations_free(&model->requested);
     judge_map_free(&model->available);
+}
+
+static void inherit(void *state, void *earlier) {
+    struct client_model *model = state;
+    const struct client_model *old = earlier;
+    model->watch = old->watch;
+    model->watch_ctx = old->watch_ctx;
 }
 
 static struct client_model *model_of(const struct sim_judges *b, wg_partition_id p) {
@@ -457,6 +466,9 @@ static void process_event(struct sim_judges *b, wg_partition_id p, struct client
                           const struct judge_record *record) {
     if (record->value_type == WG_VT_PROCESS_INSTANCE && record->key == record->instance) {
         instance_event(b, p, model, record);
+        if (model->watch != nullptr) {
+            model->watch(model->watch_ctx, record);
+        }
     } else if (record->value_type == WG_VT_JOB) {
         job_event(b, p, model, record);
     } else if (record->value_type == WG_VT_TIMER) {
@@ -592,6 +604,13 @@ static void on_entry(struct sim_judges *b, wg_partition_id p, const struct judge
     }
 }
 
+void sim_judges_watch_instances(struct sim_judges *b, judge_instance_fn *watch, void *ctx) {
+    for (wg_partition_id p = 1; p <= b->setup->partition_count; p++) {
+        model_of(b, p)->watch = watch;
+        model_of(b, p)->watch_ctx = ctx;
+    }
+}
+
 uint64_t sim_gauge_jobs_completed(const struct sim_judges *b, wg_partition_id p) {
     return model_of(b, p)->jobs_completed;
 }
@@ -663,6 +682,7 @@ const struct judge_rule judge_client_model_rule = {
     .copies = JUDGE_PER_PARTITION,
     .bytes = sizeof(struct client_model),
     .release = release,
+    .inherit = inherit,
     .on = {.fact[SIM_FACT_REQUEST] = on_request,
            .fact[SIM_FACT_REPLY] = on_reply,
            .fact[SIM_FACT_REQUEST_TIMEOUT] = on_timeout,

@@ -9,7 +9,8 @@ exporters: [{ id: archive, type: recorder }]
 steps:
   - { at: 10s, do: rebalance }
   - { after: { previous: completed, delay: 5s }, do: takeSnapshot, target: { leaderOf: 1 } }
-  - { after: { previous: recovered }, do: rebalance }
+  - { after: { previous: recovered, fault: 1 }, do: rebalance }
+faults: [{ after: { step: 2 }, fault: sink.down, for: 5s }]
 nemesis:
   from: 5s
   until: 60s

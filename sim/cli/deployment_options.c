@@ -188,7 +188,7 @@ static char *failover_text(const struct cli_deployment_options *options, const c
     FILE *out = sim_must(open_memstream(&steps, &len));
     name_after(path, name);
     wishes.name = name;
-    wishes.load_seconds = sim_write_region_rehearsal(scenario, 1 - deployment->region, out);
+    sim_write_region_rehearsal(scenario, 1 - deployment->region, out);
     fclose(out);
     char *start = sim_deployment_scenario(deployment, &wishes, &summary);
     char *text = start != NULL ? cli_text("%s%s", start, steps) : NULL;

@@ -10,6 +10,7 @@
 #include "sim/run/idle_faults.h"
 #include "sim/run/load_cover.h"
 #include "sim/run/operator/operator.h"
+#include "sim/run/sequences.h"
 #include "sim/world/spec/step_table.h"
 #include "sim/world/spec/load_end.h"
 
@@ -144,8 +145,8 @@ static enum wg_idle_reason idle_reason_of(const struct sim_cluster *c,
 static void add_faults(const struct sim_cluster *c, struct wg_run_result *result) {
     for (uint32_t i = 0; i < c->scenario->fault_count; i++) {
         const struct sim_fault_options *fault = &c->scenario->faults[i];
-        if (sim_fault_plan_is_held(c->faults, i) && sim_fault_plan_is_held(c->faults, i - 1)) {
-            continue; /* the fault at which its sequence has stalled stands for the rest */
+        if (sim_waits_behind_stall(c, (struct sim_entry){false, i})) {
+            continue; /* the entry at which its sequence has stalled stands for the rest */
         }
         struct sim_fault_span span = sim_fault_span_of(c, i);
         struct wg_action action = {.kind = WG_ACTION_FAULT,

@@ -15,12 +15,12 @@
 #include <stdlib.h>
 #include <sys/param.h>
 
-/* A fault or step that follows the one above it. */
+/* A fault or step that waits for others. */
 struct link {
-    bool is_step;
-    uint32_t index, line;
+    struct sim_entry entry;
+    uint32_t line;
     enum sim_milestone milestone;
-    /* By partition from 0: its last position when the previous entry completed; NULL before. */
+    /* By partition from 0: its last position when the predecessors completed; NULL before. */
     wg_position *goals;
     uint64_t least_backlog; /* of all exporters, up to these goals */
 };
@@ -41,15 +41,15 @@ struct sim_sequences *sim_sequences_new(struct sim_cluster *c) {
     for (uint32_t i = 0; i < scenario->fault_count; i++) {
         const struct sim_fault_options *fault = &scenario->faults[i];
         if (fault->trigger == SIM_AFTER_PREVIOUS) {
-            all->links[all->count++] =
-                (struct link){.index = i, .line = fault->line, .milestone = fault->milestone};
+            all->links[all->count++] = (struct link){
+                .entry = {false, i}, .line = fault->line, .milestone = fault->milestone};
         }
     }
     for (uint32_t i = 0; i < scenario->step_count; i++) {
         const struct sim_step_options *step = &scenario->steps[i];
         if (step->follows) {
-            all->links[all->count++] = (struct link){
-                .is_step = true, .index = i, .line = step->line, .milestone = step->milestone};
+            all->links[all->count++] =
+                (struct link){.entry = {true, i}, .line = step->line, .milestone = step->milestone};
         }
     }
     return all;
@@ -63,22 +63,42 @@ void sim_sequences_free(struct sim_sequences *sequences) {
     free(sequences);
 }
 
-static bool is_held(const struct sim_cluster *c, bool is_step, uint32_t index) {
-    return is_step ? sim_step_due_at(c, index) == WG_TIME_NEVER
-                   : sim_fault_plan_is_held(c->faults, index);
+static bool is_held(const struct sim_cluster *c, struct sim_entry entry) {
+    return entry.is_step ? sim_step_due_at(c, entry.index) == WG_TIME_NEVER
+                         : sim_fault_plan_is_held(c->faults, entry.index);
+}
+
+/* Its predecessors that have not completed. */
+static struct sim_predecessors awaited_by(const struct sim_cluster *c, struct sim_entry entry) {
+    struct sim_predecessors links = sim_predecessors_of(c->scenario, entry), awaited = {};
+    for (const struct sim_entry *link = links.all; link < links.all + links.count; link++) {
+        if (link->is_step ? !sim_step_has_completed(c, link->index)
+                          : !sim_fault_plan_has_completed(c->faults, link->index)) {
+            awaited.all[awaited.count++] = *link;
+        }
+    }
+    return awaited;
 }
 
 /* --- recovery --------------------------------------------------------------------------------- */
 
-/* Every partition has a leader. A restore may have cut its log since the goal was set. */
+static bool is_paused(const struct wg_node *leader, wg_partition_id p) {
+    const struct wg_exporter_metrics *metrics = wg_node_exporter_metrics(leader, p);
+    return metrics != nullptr && metrics->state == WG_EXPORTING_PAUSED;
+}
+
+/* Every partition has a leader. A restore may have cut its log since the goal was set. A paused
+ * exporter can only flush what it has received. */
 static uint64_t backlog_of(const struct sim_cluster *c, const struct link *link,
                            uint32_t exporter) {
     uint64_t backlog = 0;
     for (wg_partition_id p = 1; p <= sim_cluster_partitions(c); p++) {
         struct wg_exporter_setting setting = {};
-        wg_node_exporter_setting(c->brokers[sim_cluster_leader(c, p)]->node, exporter, &setting);
+        const struct wg_node *leader = c->brokers[sim_cluster_leader(c, p)]->node;
+        wg_node_exporter_setting(leader, exporter, &setting);
         struct sim_export_gauge gauge = sim_gauge_export(c->judges, p, exporter);
         wg_position goal = MIN(link->goals[p - 1], sim_judges_last_position(c->judges, p));
+        goal = is_paused(leader, p) ? MIN(goal, gauge.delivered) : goal;
         wg_position reached = MAX(0, MAX(gauge.position, gauge.complete));
         if (goal > reached && setting.enabled) {
             backlog += (uint64_t)(goal - reached);
@@ -133,26 +153,24 @@ static void note_completion(struct sim_sequences *all, struct link *link) {
 }
 
 static bool may_start(struct sim_sequences *all, struct link *link) {
-    if (link->goals == nullptr &&
-        (link->is_step ? sim_step_has_completed(all->c, link->index - 1)
-                       : sim_fault_plan_has_completed(all->c->faults, link->index - 1))) {
+    if (link->goals == nullptr && awaited_by(all->c, link->entry).count == 0) {
         note_completion(all, link);
     }
-    return link->goals != nullptr && (link->milestone == SIM_COMPLETED || has_recovered(all, link));
+    return link->goals != nullptr && (link->milestone != SIM_RECOVERED || has_recovered(all, link));
 }
 
 void sim_sequences_tick(struct sim_sequences *sequences) {
     struct sim_cluster *c = sequences->c;
     for (uint32_t i = 0; i < sequences->count; i++) {
         struct link *link = &sequences->links[i];
-        if (!is_held(c, link->is_step, link->index) || !may_start(sequences, link)) {
+        if (!is_held(c, link->entry) || !may_start(sequences, link)) {
             continue;
         }
         sequences->released_at = c->now;
-        if (link->is_step) {
-            sim_step_release(c, link->index);
+        if (link->entry.is_step) {
+            sim_step_release(c, link->entry.index);
         } else {
-            sim_fault_plan_release(c->faults, link->index, c->now);
+            sim_fault_plan_release(c->faults, link->entry.index, c->now);
         }
     }
 }
@@ -161,7 +179,7 @@ bool sim_sequences_continue(const struct sim_sequences *sequences, wg_time plann
     const struct sim_cluster *c = sequences->c;
     bool is_any_held = false;
     for (uint32_t i = 0; i < sequences->count; i++) {
-        is_any_held |= is_held(c, sequences->links[i].is_step, sequences->links[i].index);
+        is_any_held |= is_held(c, sequences->links[i].entry);
     }
     if (!is_any_held) {
         return sequences->released_at == c->now; /* that entry is still in the queue */
@@ -172,8 +190,9 @@ bool sim_sequences_continue(const struct sim_sequences *sequences, wg_time plann
 
 /* --- stalls ----------------------------------------------------------------------------------- */
 
-static struct wg_phrase name_of(const struct sim_scenario *scenario, bool is_step, uint32_t index) {
-    if (!is_step) {
+static struct wg_phrase name_of(const struct sim_scenario *scenario, struct sim_entry entry) {
+    uint32_t index = entry.index;
+    if (!entry.is_step) {
         return wg_phrase("fault %u (%s)", index + 1,
                          sim_fault_row(scenario->faults[index].kind)->name);
     }
@@ -193,7 +212,10 @@ static struct wg_phrase trouble_of(const struct sim_cluster *c, const struct lin
 }
 
 static void report_stall(struct sim_cluster *c, const struct link *link) {
-    struct wg_phrase previous = name_of(c->scenario, link->is_step, link->index - 1);
+    struct sim_predecessors awaited = awaited_by(c, link->entry);
+    struct wg_phrase previous = name_of(
+        c->scenario,
+        (awaited.count > 0 ? awaited : sim_predecessors_of(c->scenario, link->entry)).all[0]);
     struct wg_phrase cause = link->goals == nullptr
                                  ? wg_phrase("%s never completed", previous.text)
                                  : wg_phrase("the cluster never recovered from %s: %s",
@@ -203,16 +225,25 @@ static void report_stall(struct sim_cluster *c, const struct link *link) {
                                       .at = c->now,
                                       .exporter = -1};
     snprintf(violation.message, sizeof violation.message, "%.60s did not start, because %.170s",
-             name_of(c->scenario, link->is_step, link->index).text, cause.text);
+             name_of(c->scenario, link->entry).text, cause.text);
     struct sim_reason reason = {.id = sim_reason_name(REASON_SEQUENCE_STALLED), .line = link->line};
     sim_judges_report(c->judges, reason, &violation);
+}
+
+bool sim_waits_behind_stall(const struct sim_cluster *c, struct sim_entry entry) {
+    struct sim_predecessors links = sim_predecessors_of(c->scenario, entry);
+    bool waits = false;
+    for (uint32_t i = 0; i < links.count; i++) {
+        waits |= is_held(c, links.all[i]);
+    }
+    return waits;
 }
 
 void sim_sequences_report(const struct sim_sequences *sequences) {
     struct sim_cluster *c = sequences->c;
     for (uint32_t i = 0; i < sequences->count; i++) {
         const struct link *link = &sequences->links[i];
-        if (is_held(c, link->is_step, link->index) && !is_held(c, link->is_step, link->index - 1)) {
+        if (is_held(c, link->entry) && !sim_waits_behind_stall(c, link->entry)) {
             report_stall(c, link);
         }
     }

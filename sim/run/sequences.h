@@ -1,9 +1,10 @@
-/* Starts the faults and steps that have `after.previous` (docs/reference/sequences.md). Like an
+/* Starts the faults and steps that wait for others (docs/reference/sequences.md). Like an
  * operator's script, it polls. It uses no random stream. */
 #ifndef SIM_RUN_SEQUENCES_H
 #define SIM_RUN_SEQUENCES_H
 
 #include "sim/run/cluster/cluster.h"
+#include "sim/world/spec/sequence_links.h"
 
 struct sim_sequences;
 
@@ -17,5 +18,7 @@ void sim_sequences_tick(struct sim_sequences *sequences);
 bool sim_sequences_continue(const struct sim_sequences *sequences, wg_time planned_end);
 /* When the chaos phase ends: reports each sequence that has stalled. */
 void sim_sequences_report(const struct sim_sequences *sequences);
+/* Whether it waits for an entry that has not been released either. */
+bool sim_waits_behind_stall(const struct sim_cluster *c, struct sim_entry entry);
 
 #endif

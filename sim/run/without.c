@@ -8,6 +8,7 @@
 #include "sim/base/memory.h"
 #include "sim/run/faults/fault.h"
 #include "sim/world/spec/load_end.h"
+#include "sim/world/spec/sequence_links.h"
 
 #include <string.h>
 
@@ -137,14 +138,10 @@ static void pin_nemesis(struct sim_scenario *scenario, const struct sim_without 
     }
 }
 
-/* A step that still follows it takes its place in the sequence. */
 static void omit_step(struct sim_scenario *scenario, uint32_t index) {
     struct sim_step_options *step = &scenario->steps[index];
     scenario->duration = later(scenario->duration, step->at);
-    if (index + 1 < scenario->step_count && step[1].follows && !step->follows) {
-        step[1].follows = false;
-        step[1].at = step->at + step[1].delay;
-    }
+    sim_unlink_step(scenario, index);
     memmove(step, step + 1, (--scenario->step_count - index) * sizeof *step);
 }
 

@@ -386,9 +386,6 @@ static void put_workload(struct sim_deployment *deployment,
         fputs(", lifetime: ", out);
         put_without_commas(wishes->lifetime, out);
     }
-    if (wishes->load_seconds > 0) {
-        fprintf(out, ", until: %us", wishes->load_seconds);
-    }
     fputs(" }\n", out);
     const char *note = sim_deployment_note(
         deployment, SIM_NOTE_ASSUMED, "instances of %s%s%s",

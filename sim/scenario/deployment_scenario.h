@@ -15,7 +15,6 @@ struct sim_scenario_wishes {
     const char *rate, *variables, *lifetime; /* valid quantities, or NULL */
     const char *processes; /* the entries of that list in YAML; NULL = `one-task` */
     const char *process;   /* the ID of the one that the load starts */
-    uint32_t load_seconds;        /* 0 = open-ended */
 };
 
 /* The text of a scenario, to be freed; it begins with the notes as comments. NULL: the deployment's

@@ -166,6 +166,7 @@ char *sim_fragment_condition(const struct sim_scenario *scenario, const char *ya
     *ret_condition = (struct sim_fault_options){.exporter = -1};
     reject_key(f, "since");
     reject_key(f, "previous");
+    reject_key(f, "step");
     take_limit(f, limit);
     for (size_t i = 0; is_valid(f) && i < sim_fault_keys.count; i++) {
         const struct sim_field *field = &sim_fault_keys.fields[i];

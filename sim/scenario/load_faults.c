@@ -9,6 +9,7 @@
 #include "sim/scenario/load_services.h"
 #include "sim/scenario/loader.h"
 #include "sim/scenario/time_range.h"
+#include "sim/scenario/writer.h"
 #include "sim/world/spec/trigger_table.h"
 
 #include <string.h>
@@ -50,15 +51,18 @@ static const char *const count_start_names[] = {"start", "recovery"};
 static const struct sim_words count_starts = {count_start_names, SIM_COUNT_OF(count_start_names)};
 static const struct sim_field after_rows[] = {
     {"event", sim_read_event, FAULT(event), 0, 0, false, NULL,
-     "The event to wait for. One of `event`, `record` and `previous` is required.", NULL, NULL, 0},
+     "The event to wait for. One of `event`, `record`, `previous` and `step` is required.",
+     NULL, NULL, 0},
     {"record", sim_read_record_kind, FAULT(record), 0, 0, false, NULL,
      "Wait until a record with this value type and intent is committed, such as `JOB.COMPLETED`. "
      "For a rejection, write `COMMAND_REJECTION.JOB.COMPLETE`.",
      NULL, NULL, SIM_SHAPE_TEXT},
     {"previous", sim_read_word, FAULT(milestone), 0, 0, false, &sim_milestone_words,
      "Wait until the fault above this one has ended, or until the cluster has recovered from it "
-     "too (docs/reference/sequences.md). Only `delay` can be combined with this key.",
+     "too (docs/reference/sequences.md). Only `step` and `delay` can be combined with this key.",
      NULL, NULL, 0},
+    {"step", sim_read_count, FAULT(after_step), 1, SIM_STEPS_MAX, false, NULL,
+     "Wait until the step with this number has completed, counting from 1.", NULL, NULL, 0},
     {"partition", sim_read_count, FAULT(partition), 1, 1000, false, NULL,
      "Count only the events or records of this partition.", NULL, NULL, 0},
     {"exporter", sim_read_exporter, FAULT(exporter), 0, 0, false, NULL,
@@ -93,9 +97,9 @@ static void check_after_previous(struct sim_loader *loader, const struct sim_yam
     for (size_t i = 0; i < SIM_COUNT_OF(after_rows); i++) {
         const char *key = after_rows[i].key;
         const struct sim_yaml_node *value = sim_find_key(node, key);
-        if (value != NULL && strcmp(key, "previous") != 0 && strcmp(key, "delay") != 0) {
-            sim_load_error(loader, value, SIM_WG_CONFLICT,
-                           "`previous` and `%s` are mutually exclusive", key);
+        if (value != NULL && !sim_is_listed("previous step delay", key)) {
+            sim_load_error(loader, value, SIM_WG_CONFLICT, "`%s` and `%s` are mutually exclusive",
+                           sim_find_key(node, "previous") != NULL ? "previous" : "step", key);
         }
     }
 }
@@ -109,8 +113,10 @@ static void read_after(struct sim_loader *loader, const struct sim_yaml_node *no
     if (!sim_load_fields(loader, node, after_rows, SIM_COUNT_OF(after_rows), fault)) {
         return;
     }
-    if (sim_find_key(node, "previous") != NULL) {
+    bool has_previous = sim_find_key(node, "previous") != NULL;
+    if (has_previous || sim_find_key(node, "step") != NULL) {
         fault->trigger = SIM_AFTER_PREVIOUS;
+        fault->milestone = has_previous ? fault->milestone : SIM_UNRELATED;
         check_after_previous(loader, node);
         return;
     }
@@ -118,7 +124,7 @@ static void read_after(struct sim_loader *loader, const struct sim_yaml_node *no
     if (has_record == (sim_find_key(node, "event") != NULL)) {
         sim_load_error(loader, node, has_record ? SIM_WG_CONFLICT : SIM_WG_MISSING,
                        has_record ? "`event` and `record` are mutually exclusive"
-                                  : "the key `event`, `record` or `previous` is missing");
+                                  : "the key `event`, `record`, `previous` or `step` is missing");
         return;
     }
     fault->event = has_record ? SIM_TRIGGER_RECORD : fault->event;
@@ -508,9 +514,6 @@ void sim_read_faults(struct sim_loader *loader, const struct sim_yaml_node *node
     struct sim_scenario *scenario = target;
     scenario->faults = sim_load_list(loader, node, sizeof *scenario->faults, FAULTS_MAX,
                                      read_one_fault, &scenario->fault_count);
-    if (loader->diagnostics->errors == 0) {
-        sim_link_faults(loader, node);
-    }
 }
 
 /* --- nemesis ---------------------------------------------------------------------------------- */

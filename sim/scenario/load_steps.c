@@ -30,10 +30,12 @@ static const struct sim_words sinks = {sinks_names, SIM_COUNT_OF(sinks_names)};
 static const struct sim_words versions = {wg_zeebe_version_names, WG_ZEEBE_VERSION_COUNT};
 
 static const struct sim_field after_rows[] = {
-    {"previous", sim_read_word, STEP(milestone), 0, 0, true, &sim_milestone_words,
+    {"previous", sim_read_word, STEP(milestone), 0, 0, false, &sim_milestone_words,
      "Wait until the step above this one has completed, or until the cluster has recovered from it "
-     "too (docs/reference/sequences.md).",
+     "too (docs/reference/sequences.md). This key or `fault` is required.",
      NULL, NULL, 0},
+    {"fault", sim_read_count, STEP(after_fault), 1, UINT16_MAX, false, NULL,
+     "Wait until the fault with this number has ended, counting from 1.", NULL, NULL, 0},
     {"delay", sim_read_duration, STEP(delay), 0, NS(MONTH), false, NULL,
      "Delay between the end of the wait and the start of the step.", "0s", NULL, 0},
 };
@@ -259,6 +261,19 @@ static void check_keys(struct sim_loader *loader, const struct sim_yaml_node *no
     }
 }
 
+static void check_after(struct sim_loader *loader, const struct sim_yaml_node *after,
+                        struct sim_step_options *step) {
+    step->follows = after != NULL;
+    if (after == NULL || after->kind != SIM_YAML_MAPPING ||
+        sim_find_key(after, "previous") != NULL) {
+        return;
+    }
+    step->milestone = SIM_UNRELATED;
+    if (sim_find_key(after, "fault") == NULL) {
+        sim_load_error(loader, after, SIM_WG_MISSING, "the key `previous` or `fault` is missing");
+    }
+}
+
 static void read_one(struct sim_loader *loader, const struct sim_yaml_node *node,
                      const struct sim_field *field, void *target) {
     struct sim_step_options *step = target;
@@ -269,7 +284,7 @@ static void read_one(struct sim_loader *loader, const struct sim_yaml_node *node
     if (!sim_load_fields(loader, node, rows, SIM_COUNT_OF(rows), step)) {
         return;
     }
-    step->follows = sim_find_key(node, "after") != NULL;
+    check_after(loader, sim_find_key(node, "after"), step);
     sim_check_start(loader, node, "`after: { previous: completed }` follows the step above");
     check_keys(loader, node, step);
     const struct sim_yaml_node *event = sim_find_key(node, "waitFor");
@@ -306,8 +321,7 @@ void sim_read_steps(struct sim_loader *loader, const struct sim_yaml_node *node,
     struct sim_scenario *scenario = target;
     scenario->steps = sim_load_list(loader, node, sizeof *scenario->steps, SIM_STEPS_MAX, read_one,
                                     &scenario->step_count);
-    if (loader->diagnostics->errors == 0) {
-        sim_link_steps(loader, node);
+    if (loader->diagnostics->errors == 0 && sim_estimate_starts(scenario)) {
         warn_of_unsimulated(loader, node);
         sim_load_upgrades(loader, node);
     }

@@ -3,8 +3,8 @@
 
 #include <string.h>
 
-enum { LOSS_AT = 20, LOSS_FOR = 60, RESTARTS_AT = 100, RESTART_FOR = 30, RESTART_EVERY = 60 };
-enum { STEP_EVERY = 10 };
+enum { LOSS_AT = 20, LOSS_FOR = 60, RESTART_FOR = 30 };
+enum { REACTION = 10 }; /* of the operator, to the loss and then to the failing exporter */
 
 /* Two exporters of one type, one for each region's search engine. */
 struct pair {
@@ -16,7 +16,7 @@ struct rehearsal {
     uint32_t lost_region;
     struct pair pairs[2];
     uint32_t pair_count;
-    uint32_t now, steps;
+    uint32_t faults, steps; /* written so far */
     FILE *out;
 };
 
@@ -54,26 +54,43 @@ static void put_faults(struct rehearsal *r) {
     for (uint32_t id = r->lost_region; id < brokers; id += 2) {
         fprintf(r->out, "  - { at: %ds, fault: broker.wipe, target: { broker: %u }, for: %ds }\n",
                 LOSS_AT, id, LOSS_FOR);
+        r->faults++;
     }
     for (uint32_t i = 0; i < r->pair_count; i++) {
         if (has_own_service(r, i)) {
             fprintf(r->out, "  - { at: %ds, fault: service.refused, service: %s, for: %ds }\n",
                     LOSS_AT, r->scenario->services[r->pairs[i].lost->service - 1].id, LOSS_FOR);
+            r->faults++;
         }
     }
     fputs("  # The failback restarts the surviving brokers. Set `for` to your own restart time.\n",
           r->out);
     for (uint32_t i = 0; i < brokers / 2; i++) {
-        fprintf(r->out, "  - { at: %us, fault: broker.stop, target: { broker: %u }, for: %ds }\n",
-                RESTARTS_AT + i * RESTART_EVERY, brokers - 1 - r->lost_region - 2 * i, RESTART_FOR);
+        fputs("  - { after: { previous: recovered", r->out);
+        if (i == 0) {
+            fprintf(r->out, ", step: %u", 1 + r->pair_count); /* the last of the failover */
+        }
+        fprintf(r->out, " }, fault: broker.stop, target: { broker: %u }, for: %ds }\n",
+                brokers - 1 - r->lost_region - 2 * i, RESTART_FOR);
+        r->faults++;
     }
 }
 
 /* The caller ends the line. */
 static void begin_step(struct rehearsal *r, const char *action) {
-    r->now += STEP_EVERY;
+    uint32_t steps_of_failover = 1 + r->pair_count;
+    if (r->steps == 0) {
+        fprintf(r->out, "  - { at: %ds", LOSS_AT + REACTION);
+    } else if (r->steps == steps_of_failover) {
+        fprintf(r->out, "  - { after: { previous: recovered, fault: %u }", r->faults);
+    } else if (r->steps == 1) {
+        fprintf(r->out, "  - { after: { previous: completed, delay: %ds }", REACTION);
+    } else { /* a copy must wait for the last flush */
+        fprintf(r->out, "  - { after: { previous: %s }",
+                strcmp(action, "copySink") == 0 ? "recovered" : "completed");
+    }
+    fprintf(r->out, ", do: %s", action);
     r->steps++;
-    fprintf(r->out, "  - { at: %us, do: %s", r->now, action);
 }
 
 static void put_lost_brokers(const struct rehearsal *r) {
@@ -84,7 +101,6 @@ static void put_lost_brokers(const struct rehearsal *r) {
 
 static void put_failover(struct rehearsal *r) {
     fputs("steps:\n  # Failover\n", r->out);
-    r->now = LOSS_AT;
     begin_step(r, "request");
     fputs(", request: \"PATCH /cluster?force=true\",\n      body: '{\"brokers\":{\"remove\":[",
           r->out);
@@ -115,7 +131,6 @@ static void put_exporters_failback(struct rehearsal *r) {
 
 static void put_failback(struct rehearsal *r) {
     fputs("  # Failback\n", r->out);
-    r->now = RESTARTS_AT + r->scenario->cluster.brokers / 2 * RESTART_EVERY;
     if (r->pair_count > 0) {
         put_exporters_failback(r);
     } else {
@@ -129,8 +144,8 @@ static void put_failback(struct rehearsal *r) {
             r->scenario->cluster.replication_factor);
 }
 
-uint32_t sim_write_region_rehearsal(const struct sim_scenario *scenario, uint32_t lost_region,
-                                    FILE *out) {
+void sim_write_region_rehearsal(const struct sim_scenario *scenario, uint32_t lost_region,
+                                FILE *out) {
     static const char *const types[] = {"camunda", "elasticsearch"};
     struct rehearsal r = {.scenario = scenario, .lost_region = lost_region, .out = out};
     for (size_t i = 0; i < sizeof types / sizeof types[0]; i++) {
@@ -146,5 +161,4 @@ uint32_t sim_write_region_rehearsal(const struct sim_scenario *scenario, uint32_
             "expect:\n  - { that: answer, step: 1, status: 202 }\n"
             "  - { that: answer, step: %u, status: 202 }\nverify: brief\n",
             r.steps);
-    return r.now + 2 * STEP_EVERY;
 }

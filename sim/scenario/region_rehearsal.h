@@ -7,9 +7,9 @@
 
 #include <stdio.h>
 
-/* Writes the keys that `scenario` lacks for the loss of that region, and returns for how many
- * seconds the load must last. The scenario has an even number of brokers. */
-uint32_t sim_write_region_rehearsal(const struct sim_scenario *scenario, uint32_t lost_region,
-                                    FILE *out);
+/* Writes the keys that `scenario` lacks for the loss of that region. The scenario has an even
+ * number of brokers. */
+void sim_write_region_rehearsal(const struct sim_scenario *scenario, uint32_t lost_region,
+                                FILE *out);
 
 #endif

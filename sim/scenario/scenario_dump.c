@@ -470,7 +470,9 @@ static bool fault_key(struct sim_writer *writer, const struct sim_field *field,
     const struct sim_fault_options *fault = source;
     const struct sim_fault_row *row = sim_fault_row(fault->kind);
     if (writer->nested && fault->trigger == SIM_AFTER_PREVIOUS) {
-        return !sim_is_listed("previous delay count every", field->key) ||
+        return !sim_is_listed("previous step delay count every", field->key) ||
+               (is(field, "previous") && fault->milestone == SIM_UNRELATED) ||
+               (is(field, "step") && fault->after_step == 0) ||
                (is(field, "delay") && fault->delay == 0);
     }
     if (writer->nested) { /* in `after` or `repeat` */
@@ -478,7 +480,8 @@ static bool fault_key(struct sim_writer *writer, const struct sim_field *field,
         if (is(field, "record") && has_record) {
             fputs(fault->record.name, sim_write_key(writer, field->key));
         }
-        return is(field, "record") || is(field, "previous") || (is(field, "event") && has_record) ||
+        return sim_is_listed("record previous step", field->key) ||
+               (is(field, "event") && has_record) ||
                (is(field, "exporter") && !sim_trigger_row(fault->event)->of_exporter) ||
                (is(field, "since") && fault->counts_from == SIM_FROM_START) ||
                (is(field, "from") && fault->counts_at == 0) ||
@@ -601,7 +604,9 @@ static void put_tolerate(struct sim_copy *copy, const struct sim_tolerate_option
 
 static bool step_key(struct sim_writer *writer, const struct sim_field *field, const void *source) {
     const struct sim_step_options *step = source;
-    if (is(field, step->follows ? "at" : "after") || (is(field, "delay") && step->delay == 0)) {
+    if (is(field, step->follows ? "at" : "after") || (is(field, "delay") && step->delay == 0) ||
+        (is(field, "previous") && step->milestone == SIM_UNRELATED) ||
+        (is(field, "fault") && step->after_fault == 0)) {
         return true;
     }
     if (is(field, "target") && step->exporter < 0 && step->action != SIM_STEP_EXPORTER_STATUS &&

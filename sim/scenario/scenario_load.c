@@ -18,6 +18,7 @@
 #include "sim/scenario/load_secrets.h"
 #include "sim/scenario/load_services.h"
 #include "sim/scenario/load_storage.h"
+#include "sim/scenario/load_sequences.h"
 #include "sim/scenario/loader.h"
 #include "sim/scenario/migration.h"
 #include "sim/scenario/origin.h"
@@ -333,6 +334,9 @@ static int parse_source(const char *path, const uint32_t *args_version, struct s
             sim_reserve_spares(&loader);
         }
         sim_load_fields(&loader, tree.root, top_fields, SIM_COUNT_OF(top_fields), scenario);
+        if (diagnostics->errors == 0) {
+            sim_check_sequences(&loader, tree.root);
+        }
         sim_complete_defaults(scenario);
         if (diagnostics->errors == 0) {
             sim_complete_sinks(&loader, tree.root);

@@ -275,6 +275,9 @@ def test_two_regions_get_their_failover_and_failback():
         ("broker.stop", 3),
         ("broker.stop", 1),
     ]
+    assert [one["at"] for one in keys["steps"] if "at" in one] == ["30s"]
+    assert keys["faults"][-2]["after"] == {"previous": "recovered", "step": 3}
+    assert keys["steps"][3]["after"] == {"previous": "recovered", "fault": len(keys["faults"])}
     disabled = [one["exporter"] for one in keys["steps"] if one["do"] == "disableExporter"]
     assert disabled == ["e0region0", "e1region0"], disabled
     words = ("--seed", "1", "--format", "json", "--out", new_folder() / "out")

@@ -10,6 +10,7 @@ import yaml
 SECOND = 10**9
 COMPLETED = {"after": {"previous": "completed"}}
 RECOVERED = {"after": {"previous": "recovered"}}
+BOTH = {"previous": "recovered"}
 BACKUPS = {"preset": "small", "backup": {"store": "simulated"}}
 BLIP = {"fault": "network.duplicate", "probability": "100%", "for": "1s"}
 OUTAGE = {"fault": "sink.down", "for": "5s"}
@@ -71,6 +72,12 @@ def test_recovery_waits_for_as_long_as_an_exporter_needs(run):
         return second[0] - first[1]
 
     assert wait("20ms") > wait("1ms") + 5
+
+
+def test_recovery_from_a_pause_waits_for_the_last_flush(run):
+    exporters = [{"id": "a", "type": "recorder", "args": {"bulk": {"size": 10000, "delay": 20}}}]
+    steps = [{"at": "5s", "do": "pauseExporting"}, RECOVERED | {"do": "resumeExporting"}]
+    assert 15 < starts_of_steps(run(exporters=exporters, steps=steps))[1] < 22
 
 
 def test_a_rolling_wipe_waits_for_each_broker(run):
@@ -157,6 +164,68 @@ def test_a_cause_is_found_while_the_rest_of_its_sequence_keeps_its_times(run):
     assert times == [start for start, _ in periods(result, "fault")]
 
 
+def test_faults_and_steps_wait_for_each_other(run):
+    slow = {"at": "1s", "fault": "store.slow", "latency": "2s", "for": "30s"}
+    faults = [slow, {"after": {"step": 2}} | OUTAGE, {"after": BOTH | {"step": 3}} | BLIP]
+    steps = [*RUNBOOK[:2], {"after": {"fault": 2, "delay": "40s"}, "do": "resumeExporting"}]
+    result = run(cluster=BACKUPS, faults=faults, steps=steps)
+    slowed, outage, blip = periods(result, "fault")
+    backup, resume = result["step_times"][1:]
+    backed_up = (backup["at_ns"] + backup["duration_ns"]) / SECOND
+    assert 10 < backed_up <= outage[0] <= backed_up + 1 and outage[0] < slowed[1]
+    assert resume["at_ns"] / SECOND == outage[1] + 40 < blip[0]
+    assert periods(result, "workload")[0][1] >= blip[1] + 30
+
+
+def test_a_step_waits_for_the_step_above_as_well_as_for_its_fault(run):
+    steps = [
+        {"at": "20s", "do": "takeSnapshot"},
+        {"after": {"previous": "completed", "fault": 1}, "do": "partitionStatus"},
+        {"after": {"fault": 1}, "do": "partitionStatus"},
+    ]
+    assert starts_of_steps(run(faults=[{"at": "2s"} | BLIP], steps=steps)) == [20, 21, 3]
+
+
+@pytest.mark.slow
+def test_a_stall_is_named_once_across_both_lists(run):
+    steps = [
+        {"at": "5s", "do": "disableExporter", "exporter": "a"},
+        {"after": {"fault": 1}, "do": "takeSnapshot"},
+    ]
+    faults = [
+        {"after": {"step": 1}} | BLIP,
+        {"at": "1s", "fault": "broker.kill", "target": {"broker": 0}},
+    ]
+    assert stall(run(steps=steps, faults=faults, code=1)) == (
+        "fault 1 (network.duplicate) did not start, because step 1 (disableExporter) never "
+        "completed"
+    )
+
+
+CROSSED = {
+    "cluster": BACKUPS,
+    "faults": [
+        {"at": "1s"} | BLIP,
+        {"after": {"step": 2}} | OUTAGE | {"for": "30s"},
+        COMPLETED | BLIP,
+    ],
+    "steps": [
+        {"at": "2s", "do": "takeSnapshot"},
+        RECOVERED | {"do": "takeBackup", "backup": 1},
+        {"after": BOTH | {"fault": 2}, "do": "takeSnapshot"},
+    ],
+    "expect": [{"that": "figure", "name": "timeUntilStored", "max": "20s"}],
+}
+
+
+@pytest.mark.slow
+@pytest.mark.finds_causes
+def test_a_fault_keeps_its_time_without_the_step_that_it_waited_for(run):
+    run(**CROSSED, code=1)
+    answer = json.loads(Path("out/why.json").read_text())["why"][0]
+    assert [each["name"] for each in answer["without"] if each["is_cause"]] == ["sink.down"]
+
+
 def shrunk():
     [path] = Path("out").rglob("shrunk.yaml")
     return yaml.safe_load(path.read_text())
@@ -195,9 +264,56 @@ def test_shrinking_keeps_the_order_of_the_steps_that_it_needs(run):
     assert "at" in kept[0] and all("after" in step for step in kept[1:])
 
 
+@pytest.mark.slow
+@pytest.mark.shrinks_and_repeats
+def test_shrinking_replaces_a_needless_wait_with_a_time(run, waggle):
+    result = run(**CROSSED, code=1)
+    [fault] = shrunk()["faults"]
+    assert fault["fault"] == "sink.down" and "at" in fault
+    assert result["hash"] in waggle("replay", "s.yaml", "--seed", 1, code=1).stdout
+
+
+@pytest.mark.slow
+@pytest.mark.shrinks_and_repeats
+def test_shrinking_renumbers_a_wait_that_it_needs(run):
+    """The backup meets the outage of the store only because both wait for the same fault."""
+    faults = [
+        {"at": "1s"} | BLIP,
+        {"after": {"event": "snapshot.taken"}} | BLIP,
+        COMPLETED | {"fault": "store.denied", "for": "5s"},
+    ]
+    steps = [
+        {"at": "20s", "do": "takeSnapshot"},
+        {"after": {"fault": 2, "delay": "2s"}, "do": "takeBackup", "backup": 1},
+    ]
+    expect = [{"that": "figure", "name": "failedBackups", "max": 0}]
+    workload = [{"process": "one-task", "rate": "1/s", "until": "30s"}]
+    run(cluster=BACKUPS, workload=workload, faults=faults, steps=steps, expect=expect, code=1)
+    assert [fault["fault"] for fault in shrunk()["faults"]] == ["network.duplicate", "store.denied"]
+    assert shrunk()["steps"][-1]["after"] == {"fault": 1, "delay": "2s"}
+
+
 @pytest.mark.parametrize(
     ("keys", "error"),
     [
+        ({"faults": [{"after": {"step": 1}} | BLIP]}, "there is no step 1"),
+        ({"steps": [{"after": {"fault": 1}, "do": "purge"}]}, "there is no fault 1"),
+        ({"steps": [{"after": {"delay": "1s"}, "do": "purge"}]}, "`previous` or `fault` is"),
+        ({"faults": [{"after": {"step": 1, "nth": 2}} | BLIP]}, "`step` and `nth` are"),
+        (
+            {
+                "faults": [{"at": "1s", "fault": "sink.down"}],
+                "steps": [{"after": {"fault": 1}, "do": "purge"}],
+            },
+            "fault 1 never ends",
+        ),
+        (
+            {
+                "faults": [{"after": {"step": 2}} | BLIP],
+                "steps": [{"after": {"fault": 1}, "do": "purge"}, COMPLETED | {"do": "purge"}],
+            },
+            "wait for each other",
+        ),
         ({"faults": [COMPLETED | BLIP]}, "the first entry of a list has no previous one"),
         ({"steps": RUNBOOK[3:]}, "the first entry of a list has no previous one"),
         (

@@ -241,8 +241,8 @@ static json_t *fault_variant(const struct sim_fault_row *row) {
     fix_word(variant, "fault", row->name);
     set(variant, "description", json_string(row->effect));
     set(json_object_get(json_object_get(variant, "properties"), "after"), "oneOf",
-        json_pack("[{s:[s]}, {s:[s]}, {s:[s]}]", "required", "event", "required", "record",
-                  "required", "previous"));
+        json_pack("[{s:[s]}, {s:[s]}, {s:[{s:[s]}, {s:[s]}]}]", "required", "event", "required",
+                  "record", "anyOf", "required", "previous", "required", "step"));
     return with_one_start(variant);
 }
 

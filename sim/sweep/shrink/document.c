@@ -64,12 +64,34 @@ static void copy(const struct sim_yaml_node *from, struct shrink_node *to) {
     }
 }
 
-/* An entry of a sequence gets an `at` that is struck out, in case it becomes the first. */
-static void add_spare_times(struct shrink_node *list) {
+struct shrink_node *shrink_cross_link(const struct shrink_node *entry) {
+    const struct shrink_node *after = shrink_child(entry, "after");
+    struct shrink_node *step = shrink_child(after, "step");
+    struct shrink_node *link = step != NULL ? step : shrink_child(after, "fault");
+    return shrink_is_there(after) && shrink_is_there(link) ? link : NULL;
+}
+
+static void note_cross_links(struct shrink_node *list, const struct shrink_node *other_list) {
     SHRINK_EACH(entry, list) {
-        if (shrink_child(shrink_child(entry, "after"), "previous") == NULL) {
+        struct shrink_node *link = shrink_cross_link(entry);
+        if (link != NULL) {
+            link->counts_in = other_list;
+            link->number = (uint32_t)link->quantity.value;
+            link->is_quantity = false;
+        }
+    }
+}
+
+/* An entry of a sequence gets an `at` that is struck out, in case it becomes the first. */
+static void add_spare_times(const struct sim_scenario *scenario, struct shrink_node *list) {
+    SHRINK_EACH(entry, list) {
+        if (shrink_child(shrink_child(entry, "after"), "previous") == NULL &&
+            shrink_cross_link(entry) == NULL) {
             continue;
         }
+        ptrdiff_t i = entry - list->children;
+        bool is_step = strcmp(list->key, "steps") == 0;
+        wg_time estimate = is_step ? scenario->steps[i].at : scenario->faults[i].at;
         size_t size = sizeof *entry->children;
         entry->children = sim_must_realloc(entry->children, (entry->child_count + 1) * size);
         memmove(entry->children + 1, entry->children, entry->child_count++ * size);
@@ -77,7 +99,7 @@ static void add_spare_times(struct shrink_node *list) {
                                                   .key = sim_must_copy("at"),
                                                   .text = sim_must_copy("0s"),
                                                   .is_quantity = true,
-                                                  .quantity = {SHRINK_TIME, 0},
+                                                  .quantity = {SHRINK_TIME, estimate},
                                                   .struck = true};
     }
 }
@@ -90,8 +112,12 @@ bool shrink_document_of(const struct sim_scenario *scenario, struct shrink_node 
     bool good = sim_yaml_parse(&diagnostics, &tree);
     if (good) {
         copy(tree.root, ret_root);
-        add_spare_times(shrink_child(ret_root, "faults"));
-        add_spare_times(shrink_child(ret_root, "steps"));
+        struct shrink_node *faults = shrink_child(ret_root, "faults");
+        struct shrink_node *steps = shrink_child(ret_root, "steps");
+        add_spare_times(scenario, faults);
+        add_spare_times(scenario, steps);
+        note_cross_links(faults, steps);
+        note_cross_links(steps, faults);
     }
     sim_yaml_free(&tree);
     sim_diagnostics_done(&diagnostics);
@@ -148,8 +174,20 @@ int64_t shrink_value(const struct shrink_node *node, const char *key) {
     return shrink_is_there(child) && child->is_quantity ? child->quantity.value : -1;
 }
 
+/* 0, which the loader rejects, if no such entry is left. */
+static uint32_t present_number(const struct shrink_node *link) {
+    uint32_t number = 0;
+    SHRINK_EACH(entry, link->counts_in) {
+        number += entry < link->counts_in->children + link->number;
+    }
+    return number;
+}
+
 /* Without the nodes that are gone. */
 static json_t *data_of(const struct shrink_node *node) {
+    if (node->counts_in != NULL) {
+        return json_sprintf("%u", present_number(node));
+    }
     if (node->kind == SIM_YAML_SCALAR) {
         char number[SHRINK_QUANTITY_ROOM];
         if (node->is_quantity) {

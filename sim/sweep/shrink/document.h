@@ -14,6 +14,10 @@ struct shrink_node {
     bool is_quantity;
     struct shrink_quantity quantity; /* then it counts, not the text */
     bool struck;
+    /* Of a number that names an entry of this list. It is written with the entry's present place,
+     * or that of the entry above if it is gone. */
+    const struct shrink_node *counts_in;
+    uint32_t number;
     struct shrink_node *children;
     uint32_t child_count;
 };
@@ -37,6 +41,8 @@ struct shrink_node *shrink_next(const struct shrink_node *node, const struct shr
 uint32_t shrink_count(const struct shrink_node *node);
 /* Of the quantity under that key; -1 if there is none. */
 int64_t shrink_value(const struct shrink_node *node, const char *key);
+/* Its `after.step` or `after.fault`; NULL if that is not there. */
+struct shrink_node *shrink_cross_link(const struct shrink_node *entry);
 
 #define SHRINK_EACH(child, node)                                                                   \
     for (struct shrink_node *child = shrink_next(node, NULL); child != NULL;                       \

@@ -44,17 +44,34 @@ void shrink_defaults(struct shrink_search *search) {
 
 static bool follows_previous(const struct shrink_node *entry) {
     const struct shrink_node *after = shrink_child(entry, "after");
-    return shrink_is_there(after) && shrink_child(after, "previous") != NULL;
+    return shrink_is_there(after) && shrink_is_there(shrink_child(after, "previous"));
+}
+
+static void start_at(struct shrink_search *search, struct shrink_node *entry, wg_time at) {
+    shrink_set(search, shrink_child(entry, "at"), at);
+    shrink_strike(search, shrink_child(entry, "after"));
+}
+
+void shrink_cross_links(struct shrink_search *search, struct shrink_node *list) {
+    SHRINK_EACH(entry, list) {
+        if (shrink_cross_link(entry) != NULL && follows_previous(entry)) {
+            shrink_strike(search, shrink_cross_link(entry));
+            shrink_decide(search);
+        }
+        if (shrink_cross_link(entry) != NULL) {
+            start_at(search, entry, shrink_child(entry, "at")->quantity.value);
+            shrink_decide(search);
+        }
+    }
 }
 
 /* A sequence that loses its first entry keeps its start. */
 static void drop_entry(struct shrink_search *search, struct shrink_node *list,
                        struct shrink_node *entry) {
     struct shrink_node *next = shrink_next(list, entry);
-    if (follows_previous(next) && !follows_previous(entry)) {
-        wg_time at = shrink_value(entry, "at");
-        shrink_set(search, shrink_child(next, "at"), at < 0 ? WG_SECOND : at);
-        shrink_strike(search, shrink_child(next, "after"));
+    if (follows_previous(next) && !follows_previous(entry) && shrink_cross_link(next) == NULL) {
+        const struct shrink_node *at = shrink_child(entry, "at");
+        start_at(search, next, at != NULL && at->is_quantity ? at->quantity.value : WG_SECOND);
     }
     shrink_strike(search, entry);
 }

@@ -49,6 +49,8 @@ struct shrink_node *shrink_part(const struct shrink_search *search, const char *
 
 /* --- parts.c --- */
 void shrink_defaults(struct shrink_search *search);
+/* Tries each entry of `faults` or `steps` without its wait for the other list. */
+void shrink_cross_links(struct shrink_search *search, struct shrink_node *list);
 void shrink_entries(struct shrink_search *search, struct shrink_node *list);
 /* Entries of `list` with all that refers to them by `key`. */
 void shrink_named(struct shrink_search *search, const char *list, const char *key);

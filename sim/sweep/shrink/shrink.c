@@ -127,6 +127,8 @@ static void drop(struct shrink_search *search, struct shrink_node *node) {
 }
 
 static void fewer_faults(struct shrink_search *search) {
+    shrink_cross_links(search, shrink_part(search, "faults"));
+    shrink_cross_links(search, shrink_part(search, "steps"));
     shrink_entries(search, shrink_part(search, "faults"));
     shrink_entries(search, shrink_child(shrink_part(search, "nemesis"), "weights"));
 }

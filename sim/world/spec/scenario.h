@@ -303,8 +303,9 @@ enum sim_target_kind {
 };
 enum sim_direction { SIM_BOTH, SIM_FROM_FIRST_TO_SECOND, SIM_FROM_SECOND_TO_FIRST };
 enum sim_trigger_kind { SIM_AT, SIM_AFTER_EVENT, SIM_AFTER_PREVIOUS };
-/* What an entry of a sequence waits for in the entry above it (sim/run/sequences.h). */
-enum sim_milestone { SIM_COMPLETED, SIM_RECOVERED };
+/* What an entry of a sequence waits for in the entry above it (sim/run/sequences.h). With
+ * SIM_UNRELATED, it waits only for the completion of an entry of the other list. */
+enum sim_milestone { SIM_COMPLETED, SIM_RECOVERED, SIM_UNRELATED };
 enum sim_count_start { SIM_FROM_START, SIM_FROM_RECOVERY };
 
 #define SIM_ROLES_MAX 16u
@@ -336,6 +337,7 @@ struct sim_fault_options {
     struct sim_record_kind record; /* if the event is SIM_TRIGGER_RECORD */
     wg_time delay;        /* AFTER_EVENT, AFTER_PREVIOUS: so long after it */
     uint32_t milestone;   /* AFTER_PREVIOUS: enum sim_milestone; `at` is then an estimate */
+    uint32_t after_step;  /* AFTER_PREVIOUS: it also waits for that one, from 1; 0 = none */
     uint32_t repeat_count; /* how often it begins in all; 0 = once */
     wg_time repeat_every;  /* from one start to the next */
     uint32_t counts_from; /* AFTER_EVENT: enum sim_count_start */
@@ -441,6 +443,7 @@ struct sim_step_options {
     wg_time at, at_range; /* as for a fault */
     bool follows;       /* it starts `delay` after `milestone`; `at` is then an estimate */
     uint32_t milestone; /* enum sim_milestone, of the step above */
+    uint32_t after_fault; /* if it follows: it also waits for that one, from 1; 0 = none */
     wg_time delay;
     bool waits;         /* from then on, for `event` */
     uint32_t event;     /* enum sim_trigger_event */

@@ -45,7 +45,7 @@ static void add_export(struct wg_summary *summary, const struct wg_run_result *r
     }
 }
 
-static bool is_larger(const struct wg_result_retention *a, const struct wg_result_retention *b) {
+bool wg_log_is_larger(const struct wg_result_retention *a, const struct wg_result_retention *b) {
     return b == NULL || a->log_bytes_peak > b->log_bytes_peak ||
            (a->log_bytes_peak == b->log_bytes_peak && a->peak.used_bytes > b->peak.used_bytes);
 }
@@ -96,7 +96,7 @@ static void add_run(struct wg_summary *summary, const struct wg_run_result *run)
         wg_latency_merge(&exporter_of(summary, latency->exporter)->latency, latency);
     }
     for (uint32_t i = 0; i < run->retention_count; i++) {
-        if (is_larger(&run->retention[i], summary->largest)) {
+        if (wg_log_is_larger(&run->retention[i], summary->largest)) {
             summary->largest = &run->retention[i];
             summary->largest_seed = run->seed;
         }

@@ -71,6 +71,8 @@ struct wg_phrase wg_causes_phrase(const uint64_t causes[WG_CAUSE_COUNT]);
 struct wg_phrase wg_cause_phrase(uint32_t cause);
 /* Whether something kept a notable part of the log beyond the last snapshot. */
 bool wg_peak_is_held(const struct wg_result_peak *peak);
+/* The order in which the largest log is chosen. Any log is larger than NULL. */
+bool wg_log_is_larger(const struct wg_result_retention *a, const struct wg_result_retention *b);
 /* "up to 7.2 MiB held by slow", "kept until the next snapshot" */
 struct wg_phrase wg_holder_phrase(const struct wg_result_peak *peak);
 /* "largest log: 14.0 MiB (12.0 MiB used) on broker 1, ..." */

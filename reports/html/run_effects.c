@@ -137,25 +137,25 @@ static struct wg_curve held_by(const struct wg_run_view *view, const json_t *rep
 
 struct peak {
     uint64_t allocated, used;
-    const struct wg_result_peak *held; /* of the largest log that was held, or NULL */
+    const struct wg_result_peak *held; /* of the largest log, as in the summary, if it was held */
+    bool is_any_held;
 };
 
 /* The curves are sampled, so figures come from the result. `broker` -1: of any replica. */
 static struct peak peak_of(const struct wg_run_view *view, int64_t partition, int64_t broker) {
     const struct wg_run_result *run = view->run;
+    const struct wg_result_retention *largest = NULL;
     struct peak peak = {};
     for (uint32_t i = 0; i < run->retention_count; i++) {
         const struct wg_result_retention *log = &run->retention[i];
-        if (log->partition != partition || (broker >= 0 && log->broker != broker)) {
-            continue;
-        }
-        peak.allocated = MAX(log->log_bytes_peak, peak.allocated);
-        peak.used = MAX(log->peak.used_bytes, peak.used);
-        bool is_larger = peak.held == NULL || log->peak.used_bytes > peak.held->used_bytes;
-        if (wg_peak_is_held(&log->peak) && is_larger) {
-            peak.held = &log->peak;
+        if (log->partition == partition && (broker < 0 || log->broker == broker)) {
+            largest = wg_log_is_larger(log, largest) ? log : largest;
+            peak.allocated = MAX(log->log_bytes_peak, peak.allocated);
+            peak.used = MAX(log->peak.used_bytes, peak.used);
+            peak.is_any_held |= wg_peak_is_held(&log->peak);
         }
     }
+    peak.held = largest != NULL && wg_peak_is_held(&largest->peak) ? &largest->peak : NULL;
     return peak;
 }
 
@@ -179,22 +179,25 @@ static struct wg_phrase backlog_sentence(const struct wg_run_view *view, const j
 static void put_logs_heading(const struct wg_run_view *view, const json_t *replicas,
                              struct peak peak) {
     struct wg_phrase backlog = backlog_sentence(view, replicas, peak);
-    wg_html(view->out, "<h3>The log grew to %s", wg_size(peak.allocated).text);
+    struct wg_phrase text = wg_phrase("The log grew to %s", wg_size(peak.allocated).text);
     if (peak.used > 0) { /* older results do not have it */
-        wg_html(view->out, ", of which entries used %s", wg_size(peak.used).text);
+        wg_phrase_add(&text, ", of which entries used %s", wg_size(peak.used).text);
     }
-    if (peak.held == NULL) {
-        wg_html(view->out, ". %s</h3>\n",
-                backlog.text[0] != '\0' ? backlog.text : "No exporter delayed compaction.");
-        return;
+    if (peak.held != NULL) {
+        wg_phrase_add(&text, ", with %s.", wg_holder_phrase(peak.held).text);
+    } else if (backlog.text[0] != '\0') {
+        wg_phrase_add(&text, ". %s", backlog.text);
+    } else {
+        wg_phrase_add(&text, ".%s", peak.is_any_held ? "" : " No exporter delayed compaction.");
     }
-    wg_html(view->out, ", with %s.</h3>\n", wg_holder_phrase(peak.held).text);
-    if (backlog.text[0] != '\0') {
-        wg_html(view->out,
-                "<p class=\"soft\">%s Only the part of it before the latest snapshot counts as "
-                "<i>held</i>. The log would have kept the rest anyway, until the next "
-                "snapshot.</p>\n",
-                backlog.text);
+    wg_html(view->out, "<h3>%s</h3>\n", text.text);
+    if (peak.held != NULL && backlog.text[0] != '\0') {
+        wg_html(view->out, "<p class=\"soft\">%s", backlog.text);
+        fputs(peak.held->held_by == NULL
+                  ? "</p>\n"
+                  : " Only the part of it before the latest snapshot counts as <i>held</i>. The "
+                    "log would have kept the rest anyway, until the next snapshot.</p>\n",
+              view->out);
     }
 }
 

@@ -104,14 +104,15 @@ static int64_t later(int64_t a, int64_t b) {
 }
 
 /* When a row was above half of its highest value for the last time. After the scenario, it is
- * followed only until it falls, because Waggle's own load raises it again. */
+ * followed only until it first falls, because Waggle's own load raises it again. */
 static int64_t last_high(const struct wg_run_view *view, const json_t *rows, const char *key) {
     int64_t last = 0;
     for (size_t r = 0; r < json_array_size(rows); r++) {
         struct wg_curve curve = wg_view_curve(view, json_array_get(rows, r), key);
         struct wg_curve measured = wg_view_measured(view, json_array_get(rows, r), key);
         double half = wg_curve_most(&measured) / 2;
-        for (uint32_t i = 0; i < curve.count && (i < measured.count || curve.values[i] > half);
+        for (uint32_t i = 0;
+             i < curve.count && (i < measured.count || curve.values[i] >= curve.values[i - 1]);
              i++) {
             last = curve.values[i] > half ? later(last, i * view->step) : last;
         }

@@ -167,9 +167,24 @@ def test_headings_rows_and_charts_have_the_figures_of_the_result(waggle, kind):
     if held:
         assert held[0] in words(section(page, "The log grew"))
         assert "No exporter delayed" not in page
+    else:
+        assert "held by" not in words(section(page, "The log grew"))
     if "checks" in kind:
         assert "Waggle's own load, which figures leave out" in section(page, "The log grew")
         assert 'class="veil"' in section(page, "The log grew")
+
+
+def test_the_heading_is_about_the_same_log_as_the_summary(waggle):
+    write(until="5s")
+    run_once(waggle)
+    results = json.loads(Path("out/results.json").read_text())
+    largest, smaller, _ = results["runs"][0]["retention"]
+    largest["log_bytes"]["peak"] *= 2
+    smaller["peak"]["outdated_positions_bytes"] = smaller["used_bytes"]["peak"]
+    Path("out/results.json").write_text(json.dumps(results))
+    page = waggle("report", "out", "--out", "-").stdout
+    assert "held by outdated" in re.search("Broker 1, partition 1.*", page)[0]
+    assert not re.search("held by|No exporter delayed", section(page, "The log grew"))
 
 
 def test_a_fault_without_effect_is_marked_with_its_line_and_the_reason(waggle):

@@ -169,15 +169,18 @@ static struct wg_phrase no_setting_phrase(const json_t *answer) {
     }
     for (size_t i = 0; i < json_array_size(trials); i++) {
         const json_t *trial = json_array_get(trials, i);
+        if (json_is_false(json_object_get(trial, "recurs"))) {
+            return wg_phrase("it is better %s, but only with this seed",
+                             wg_why_trial_condition(answer, trial).text);
+        }
         if (!json_is_integer(json_object_get(trial, "value")) &&
             !wg_field_is(trial, "kind", "group")) {
-            return wg_phrase("no setting was shown to cause it, but it cannot be measured %s",
+            return wg_phrase("it cannot be measured %s, and no other setting helps",
                              wg_why_trial_condition(answer, trial).text);
         }
     }
-    return wg_phrase(json_array_size(trials) == 0
-                         ? "the load causes it, with the default settings"
-                         : "the load causes it, and no default of a stated setting helps");
+    return wg_phrase(json_array_size(trials) == 0 ? "there is no stated setting to try"
+                                                  : "no default of a stated setting helps");
 }
 
 /* No single trial is a cause, so the run without all of them decides. */
@@ -191,8 +194,8 @@ static struct wg_phrase joint_cause_phrase(const json_t *answer) {
         return wg_phrase("no single fault or step explains it");
     }
     if (!wg_why_is_cause(calm)) {
-        return wg_phrase("%s; %s without any fault or step", no_setting_phrase(answer).text,
-                         amount.text);
+        return wg_phrase("%s without any fault or step; %s", amount.text,
+                         no_setting_phrase(answer).text);
     }
     if (json_is_true(json_object_get(calm, "is_each_enough"))) {
         return wg_phrase("%s are each enough; %s without both", all.text, amount.text);
@@ -210,9 +213,11 @@ static struct wg_phrase no_cause_phrase(const json_t *answer) {
             unknown = trial;
         }
     }
+    if (json_array_size(trials) == 0) {
+        return wg_phrase("the run has no fault or step; %s", no_setting_phrase(answer).text);
+    }
     if (unknown == NULL) {
-        return json_array_size(trials) == 0 ? no_setting_phrase(answer)
-                                            : joint_cause_phrase(answer);
+        return joint_cause_phrase(answer);
     }
     return wg_phrase("it cannot be measured without %s%s%s",
                      wg_why_trial_name(answer, unknown).text,

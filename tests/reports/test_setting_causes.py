@@ -94,6 +94,7 @@ def test_a_removed_exporter_did_not_wait_for_another(run):
     assert re.search(r"\(legacy\): [\d. s]+ without exporter.unconfigure", first_row(said))
 
 
+@pytest.mark.slow
 def test_settings_that_only_help_together_are_named_together(run):
     exporters = [recorder(f"n{n}", sink={"latency": "50ms"}) for n in range(5)] + [recorder()]
     said = run("--why", exporters=exporters, expect=limit(exporter="archive", max="8s"))
@@ -112,7 +113,7 @@ def test_one_run_clears_many_settings_and_the_row_says_so(run):
 def test_without_anything_to_change_only_the_option_adds_a_row(run):
     assert " why " not in run(expect=limit("completedInstances", max=1))
     said = run("--why", expect=limit("completedInstances", max=1))
-    assert "the load causes it, with the default settings" in said
+    assert "there is no stated setting to try" in " ".join(said.split())
 
 
 def test_an_invalid_default_is_skipped(run):
@@ -121,6 +122,7 @@ def test_an_invalid_default_is_skipped(run):
     assert answer()["settings"] == [] and answer()["without"][0]["is_cause"]
 
 
+@pytest.mark.slow
 def test_a_default_that_only_sheds_load_is_no_remedy(run):
     load = [{"process": "one-task", "rate": "20/s", "until": "20s", "variables": "100KiB"}]
     said = run(
@@ -168,6 +170,26 @@ def test_a_nemesis_keeps_its_faults_without_an_exporter(run):
     exporters = [recorder("kafka", sink={"latency": "100ms"}), recorder()]
     run("--why", exporters=exporters, nemesis=nemesis, expect=limit(exporter="archive", max="8s"))
     assert ["exporters.kafka"] in causes()
+
+
+def test_the_answers_of_release_0_10_0_still_open(run, waggle):
+    run(faults=[{"at": "3s", "fault": "network.duplicate", "for": "2s"}], expect=limit("committed", max=1))
+    stored = {key: value for key, value in answer().items() if key != "settings"}
+    Path("out/why.json").write_text(json.dumps({"why": [stored]}))
+    page = waggle("report", "out", "--out", "-", code=1).stdout
+    assert "without any fault or step; not all settings were examined" in page
+
+
+@pytest.mark.campaign
+def test_a_lucky_moment_is_not_taken_for_a_setting(waggle):
+    """Duplicates depend on the moment of the kill, and the limit is one that some seeds meet."""
+    cluster = {"electionTimeout": "3s", "clockSkew": "2ms", "network": {"latency": "500us"}}
+    write(cluster=cluster, anyMoment="timers", faults=[KILL], expect=limit("storedTwice", max=200))
+    blamed = []
+    for first in range(1, 100, 5):
+        waggle("run", "s.yaml", "--seeds", f"{first}..{first + 4}", "--why", "--out", "out", code=(0, 1))
+        blamed += causes()
+    assert len(blamed) <= 1, blamed
 
 
 # --- drawn scenarios: one harmful setting among harmless ones
@@ -237,9 +259,17 @@ def test_capacity_advises_the_bulk_size_instead_of_partitions(waggle):
     assert found["why"] == "bulk.size of es is 1; with the default, exporting keeps up"
     [change] = found["changes"]
     assert (change["key"], change["to"]) == ("exporters.es.args.bulk.size", "1000")
-    setting = "{key}={to}".format(**change)
-    found = estimate(waggle, "compose.yaml", "--rate", "20/s", "--set", setting)
-    assert found["why"] is None and found["outage"]["catches_up"]
+
+
+@pytest.mark.campaign
+def test_capacity_tries_the_args_of_a_deployment_and_its_advice_holds(waggle):
+    Path("compose.yaml").write_text(COMPOSE)
+    load = [{"process": "one-task", "rate": "20/s"}]
+    write(exportersFrom="compose.yaml", exporters=[], workload=load, cluster={"version": "8.7"})
+    change = estimate(waggle, "s.yaml")["changes"][0]
+    assert change["deployment_key"] == "bulk.size"
+    Path("compose.yaml").write_text(COMPOSE.replace("SIZE=1", f"SIZE={change['to']}"))
+    assert estimate(waggle, "s.yaml")["outage"]["catches_up"]
 
 
 @pytest.mark.slow

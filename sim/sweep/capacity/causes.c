@@ -82,6 +82,10 @@ static enum cli_effect try_without(void *ctx, const char *choice) {
     if (other != nullptr && (other->exporter_count > 0 || !needs_runs)) {
         struct capacity_rates rates = search->answer->rates;
         rates.first_snapshots = nullptr; /* they depend on the period */
+        if (needs_runs) { /* a short run would take what was left out from that file again */
+            free(other->exporters_from);
+            other->exporters_from = nullptr;
+        }
         other->cluster = sim_initial_cluster(&other->cluster);
         effect = needs_runs ? measure_again(search, other) : effect_of(search, other, &rates);
     }

@@ -173,7 +173,10 @@ def test_a_nemesis_keeps_its_faults_without_an_exporter(run):
 
 
 def test_the_answers_of_release_0_10_0_still_open(run, waggle):
-    run(faults=[{"at": "3s", "fault": "network.duplicate", "for": "2s"}], expect=limit("committed", max=1))
+    run(
+        faults=[{"at": "3s", "fault": "network.duplicate", "for": "2s"}],
+        expect=limit("committed", max=1),
+    )
     stored = {key: value for key, value in answer().items() if key != "settings"}
     Path("out/why.json").write_text(json.dumps({"why": [stored]}))
     page = waggle("report", "out", "--out", "-", code=1).stdout
@@ -187,7 +190,16 @@ def test_a_lucky_moment_is_not_taken_for_a_setting(waggle):
     write(cluster=cluster, anyMoment="timers", faults=[KILL], expect=limit("storedTwice", max=200))
     blamed = []
     for first in range(1, 100, 5):
-        waggle("run", "s.yaml", "--seeds", f"{first}..{first + 4}", "--why", "--out", "out", code=(0, 1))
+        waggle(
+            "run",
+            "s.yaml",
+            "--seeds",
+            f"{first}..{first + 4}",
+            "--why",
+            "--out",
+            "out",
+            code=(0, 1),
+        )
         blamed += causes()
     assert len(blamed) <= 1, blamed
 

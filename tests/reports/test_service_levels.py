@@ -167,6 +167,13 @@ def test_a_deleted_backup_no_longer_counts(run):
     assert measured == {"requested": 2, "failed": 0, "greatest_age_ns": 18 * SECOND}
 
 
+def test_the_age_starts_again_with_a_purge(run):
+    steps = [backup(2, 1), {"at": "12s", "do": "purge"}]
+    assert (
+        10 * SECOND <= run(cluster=STORE, steps=steps)["backups"]["greatest_age_ns"] < 15 * SECOND
+    )
+
+
 def test_a_short_run_shows_the_whole_interval_of_a_schedule(waggle):
     expect = [limit("failedBackups", 0), limit("backupAge", "20s")]
     write(cluster=SCHEDULE, anyMoment="timers", workload=[LOAD | {"until": "12s"}], expect=expect)

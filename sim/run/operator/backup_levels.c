@@ -28,12 +28,16 @@ static struct backup *find(const struct sim_cluster *c, int64_t id) {
     return nullptr;
 }
 
-/* Before the first one, a schedule is taken to have run as it does now. */
+/* Before the first one, a schedule is taken to have run as it does now. A purge leaves nothing
+ * older to save. */
 static wg_time time_of_newest(const struct sim_cluster *c) {
     for (uint32_t i = c->operator->requested_backups.count; i-- > 0;) {
         if (backup_at(c, i)->is_complete) {
             return backup_at(c, i)->requested_at;
         }
+    }
+    if (c->operator->emptied_at > 0) {
+        return c->operator->emptied_at;
     }
     wg_time every = c->scenario->cluster.store.every;
     return every > 0 ? c->t0 + c->first_backup_at - every : c->t0;
@@ -89,6 +93,7 @@ void sim_backup_levels_fact(struct sim_cluster *c, const struct sim_fact *fact) 
 
 void sim_backup_levels_restored(struct sim_cluster *c, int64_t id) {
     measure_age(c, c->now);
+    c->operator->emptied_at = id == 0 ? c->now : c->operator->emptied_at;
     for (uint32_t i = 0; i < c->operator->requested_backups.count; i++) {
         struct backup *backup = backup_at(c, i);
         if (backup->id > id) {

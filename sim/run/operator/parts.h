@@ -73,7 +73,7 @@ struct sim_operator {
     struct judge_deque step_times; /* by step, for step_times.c */
     struct sim_restart *restarts;  /* by broker, for restarts.c */
     struct judge_deque requested_backups; /* for backup_levels.c */
-    wg_time greatest_backup_age;          /* likewise */
+    wg_time greatest_backup_age, emptied_at; /* likewise */
     wg_time next_status_read;
     uint32_t waiting_step;     /* or SIM_NO_STEP */
     bool healing;              /* no steps any more */

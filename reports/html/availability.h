@@ -4,6 +4,8 @@
 
 #include "reports/figures/availability_summary.h"
 
+#include <stdio.h>
+
 /* Within <dl class="figures">. */
 void wg_put_availability_figures(const struct wg_availability_summary *summary, FILE *out);
 /* For one run, a row for each fault. */

@@ -51,6 +51,7 @@ struct sim_work_done {
     uint64_t counted_at; /* sim_cluster_work */
     uint64_t committed;
     uint64_t exported[SIM_COUNTED_EXPORTERS]; /* delivered to the first exporters, or skipped */
+    uint64_t open_percent; /* of the instances of the scenario's own processes so far */
 };
 
 struct sim_black_box {

@@ -121,7 +121,8 @@ static void publish_stall(struct sim_cluster *c) {
 
 /* For the estimate of the time left. A new instance has been delivered nothing yet. */
 static void publish_work(struct sim_cluster *c) {
-    struct sim_work_done work = {.counted_at = sim_cluster_work(c)};
+    struct sim_work_done work = {.counted_at = sim_cluster_work(c),
+                                 .open_percent = sim_workload_open_percent(c->workload)};
     for (wg_partition_id p = 1, last = sim_cluster_partitions(c); p <= last; p++) {
         work.committed += (uint64_t)sim_judges_last_position(c->judges, p);
         for (uint32_t e = 0; e < c->scenario->exporter_count && e < SIM_COUNTED_EXPORTERS; e++) {

@@ -161,8 +161,10 @@ double sim_run_share_done(const struct sim_scenario *scenario, const struct sim_
                           wg_time at, wg_time heals_at) {
     struct amount planned = planned_until(scenario, WG_TIME_NEVER);
     double due = planned_until(scenario, at).records, committed = (double)work->committed;
-    double to_come =
-        (planned.records - due) * (committed + TRUSTED_RECORDS) / (due + TRUSTED_RECORDS);
+    /* Open instances write the rest of their records later, at the latest when the load ends. */
+    double deferred = fmin(fmax(due - committed, 0), due * (double)work->open_percent / 100);
+    double yield = (committed + deferred + TRUSTED_RECORDS) / (due + TRUSTED_RECORDS);
+    double to_come = deferred + (planned.records - due) * yield;
     double done = cluster_cpu_ns(part_of(planned, committed)) + idle_cpu_ns(scenario, at);
     for (uint32_t i = 0; i < scenario->exporter_count; i++) {
         done += exporter_cpu_ns(&scenario->exporters[i], part_of(planned, exported_by(work, i)));

@@ -156,11 +156,29 @@ static void a_run_counts_what_its_exporters_have_left(void **state) {
     sim_scenario_free(scenario);
 }
 
+static void the_work_of_waiting_instances_is_still_to_come(void **state) {
+    (void)state;
+    struct sim_scenario *scenario =
+        parse("apiVersion: " SIM_SCENARIO_API "\nname: t\nverify: brief\n"
+              "cluster: { partitions: 1 }\nexporters: [{ id: a, type: recorder }]\n"
+              "processes: [{ bpmn: " WAIT_BPMN " }]\n"
+              "workload: [{ process: wait, rate: 50/s, until: 30s }]\n");
+    struct sim_work_done all = work_until(scenario, nullptr);
+    struct sim_work_done waiting = work_until(scenario, "record:1:20000");
+    double real = (double)waiting.committed / (double)all.committed;
+    double share = sim_run_share_done(scenario, &waiting, 30 * WG_SECOND, 30 * WG_SECOND);
+    assert_true(real < 0.6);
+    assert_in_range((uint64_t)(100 * (1 - share) / (1 - real)), 50, 200);
+    assert_true(sim_run_share_done(scenario, &all, 70 * WG_SECOND, 30 * WG_SECOND) > 0.8);
+    sim_scenario_free(scenario);
+}
+
 int main(void) {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(shows_virtual_time_and_time_left),
         cmocka_unit_test(never_wraps_on_a_terminal),
         cmocka_unit_test(the_estimate_of_an_outage_is_within_a_factor_of_two),
+        cmocka_unit_test(the_work_of_waiting_instances_is_still_to_come),
         cmocka_unit_test(a_run_counts_what_its_exporters_have_left)};
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -514,6 +514,15 @@ bool sim_workload_instances(const struct sim_workload *w, struct sim_instance_co
     return seen > 0 || starts_general_process(w);
 }
 
+uint64_t sim_workload_open_percent(const struct sim_workload *w) {
+    const struct guide *g = w != NULL ? w->guide : NULL;
+    uint64_t ended = 0;
+    for (wg_partition_id p = 1; g != NULL && p <= w->cluster->partitions; p++) {
+        ended += g->partitions[p].completed + g->partitions[p].terminated;
+    }
+    return g != NULL && g->roots > ended ? 100 * (g->roots - ended) / g->roots : 0;
+}
+
 void sim_workload_open_incidents(const struct sim_workload *w,
                                  void (*visit)(void *ctx, const char *cause), void *ctx) {
     const struct thing *each;

@@ -84,7 +84,9 @@ void sim_workload_committed(struct sim_workload *w, wg_partition_id partition,
                             const struct wg_record *event, wg_time now);
 /* False if the workload has no general process. */
 bool sim_workload_instances(const struct sim_workload *w, struct sim_instance_counts *ret_counts);
-/* Only if that is true. Visits each open incident; its cause is "ERROR_TYPE.elementId". */
+/* Of those that have begun, without visiting them. A restore makes it too high. */
+uint64_t sim_workload_open_percent(const struct sim_workload *w);
+/* Only with a general process. Visits each open incident; its cause is "ERROR_TYPE.elementId". */
 void sim_workload_open_incidents(const struct sim_workload *w,
                                  void (*visit)(void *ctx, const char *cause), void *ctx);
 /* A sentence that names the loop of the first instance that was cancelled in one; or NULL. */

@@ -1,7 +1,7 @@
 include(${CMAKE_CURRENT_LIST_DIR}/packaging/toolchain.cmake)
 cmake_minimum_required(VERSION ${WG_NEEDS_CMAKE})
 wg_choose_compiler()
-project(waggle VERSION 0.10.0 LANGUAGES C
+project(waggle VERSION 0.11.0 LANGUAGES C
         DESCRIPTION "deterministic chaos simulator for Zeebe-style record exporters")
 
 wg_require_c23()

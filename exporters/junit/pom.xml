@@ -3,7 +3,7 @@
   <modelVersion>4.0.0</modelVersion>
   <groupId>waggle</groupId>
   <artifactId>waggle-junit</artifactId>
-  <version>0.10.0</version>
+  <version>0.11.0</version>
   <description>Runs Waggle's report card on a Zeebe exporter as JUnit tests.</description>
   <licenses>
     <license><name>Apache-2.0</name></license>

@@ -59,7 +59,7 @@
     <dependency>
       <groupId>waggle</groupId>
       <artifactId>waggle-junit</artifactId>
-      <version>0.10.0</version>
+      <version>0.11.0</version>
       <scope>test</scope>
     </dependency>
   </dependencies>

@@ -53,22 +53,29 @@ struct thing {
     struct variable *variables; /* of a job: its type as a name; of a subscription: name and key */
     int64_t due_ms;             /* of a timer, or of a late answer */
     wg_time since;              /* when that wait began */
-    uint32_t flows, incidents; /* taken inside it, and raised for it */
-    uint32_t children, jobs;   /* that are open in an ad-hoc sub-process */
+    uint32_t incidents;        /* raised for it */
     /* Commands for a user task, denials for its element, activations in an ad-hoc sub-process. */
     uint32_t rounds;
     uint32_t rejected_errors;  /* of a job: THROW_ERROR commands that met an invalid state */
     uint8_t value_type;
     uint8_t listener;          /* of a job: enum wg_listener_event */
-    bool planned;              /* a user's next command waits for its time */
-    bool is_active_ad_hoc;     /* an ad-hoc sub-process between ACTIVATED and its end */
-    bool ready;                /* a job that can be activated */
-    bool ending;               /* a client has asked for that */
-    bool banned;
-    bool has_waited;           /* the time of its late answer has come */
+    bool planned : 1;          /* a user's next command waits for its time */
+    bool is_active_ad_hoc : 1; /* an ad-hoc sub-process between ACTIVATED and its end */
+    bool ready : 1;            /* a job that can be activated */
+    bool ending : 1;           /* a client has asked for that */
+    bool banned : 1;
+    bool has_waited : 1;       /* the time of its late answer has come */
     struct instance_changes *changes; /* of a root instance; NULL = nobody changes it */
-    TAILQ_ENTRY(thing) in_order, in_ready;
+    TAILQ_ENTRY(thing) in_order;
+    union {
+        TAILQ_ENTRY(thing) in_ready; /* of a job */
+        struct {                     /* of an element instance */
+            uint32_t flows;          /* taken inside it */
+            uint32_t children, jobs; /* that are open in an ad-hoc sub-process */
+        };
+    };
 };
+static_assert(sizeof(struct thing) <= 152, "a waiting instance has three, in malloc's steps of 16");
 TAILQ_HEAD(things, thing);
 
 struct guide_partition {

@@ -17,6 +17,7 @@ MIB = 1 << 20
 # Each scenario, with its targets in CPU seconds and MiB.
 TARGETS = {
     "waiting-instances": (30, 2048),
+    "million": (None, 2048),
     "no-faults": (None, 1024),
     "backup-window": (None, 1024),
     "large-payloads": (300, 1024),

@@ -161,6 +161,22 @@ def test_the_age_of_backups_is_that_of_the_trace(run, trace):
     assert measured == {"requested": 3, "failed": 1, "greatest_age_ns": completed_at - 2 * SECOND}
 
 
+@pytest.mark.parametrize(
+    ("fault", "failed", "age"),
+    [
+        ({"fault": "store.denied", "for": "5s"}, 1, range(40, 50)),
+        ({"fault": "store.slow", "latency": "50s", "for": "1s", "at": "10s"}, 0, range(50, 60)),
+    ],
+    ids=["denied", "slow"],
+)
+def test_an_open_load_waits_only_for_a_backup_that_is_being_taken(run, fault, failed, age):
+    tolerate = [{"untested": "failed-step", "reason": "the store denies it"}] * failed
+    keys = {"faults": [{"at": "9s"} | fault], "steps": [backup(2, 1), backup(10, 2)]}
+    load = [{"process": "one-task", "rate": "1/s"}]
+    measured = run(cluster=STORE, workload=load, tolerate=tolerate, **keys)["backups"]
+    assert measured["failed"] == failed and measured["greatest_age_ns"] // SECOND in age
+
+
 def test_a_deleted_backup_no_longer_counts(run):
     steps = [backup(2, 1), backup(10, 2), {"at": "18s", "do": "deleteBackup", "backup": 2}]
     measured = run(cluster=STORE, steps=steps)["backups"]

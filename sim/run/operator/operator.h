@@ -56,7 +56,7 @@ bool sim_step_has_completed(const struct sim_cluster *c, uint32_t step);
 
 /* A step with `waitFor`. At most one waits at a time, so that steps keep their order. */
 bool sim_operator_has_waiting_step(const struct sim_cluster *c);
-/* Whether one waits, or its backup, restore, upgrade or change is not complete yet. */
+/* Whether one waits, or its backup, restore, upgrade or change is still in progress. */
 bool sim_operator_has_pending_step(const struct sim_cluster *c);
 bool sim_operator_awaits(const struct sim_cluster *c, uint32_t event);
 /* Performs that step now, if there is one. */

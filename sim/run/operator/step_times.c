@@ -4,6 +4,8 @@
 #include "reports/step_label.h"
 #include "reports/figures/step_times.h"
 #include "reports/verdict/steps.h"
+#include "sim/base/release.h"
+#include "sim/judges/gauges.h"
 #include "sim/run/operator/parts.h"
 #include "sim/world/spec/step_table.h"
 #include "sim/world/spec/unsimulated.h"
@@ -17,7 +19,8 @@ struct step_time {
     wg_time started, ended; /* 0 = when it was due; with its response */
     wg_time due;            /* once it is released */
     bool is_released, is_pending, moves_leaders;
-    int64_t backup; /* that is pending, or 0 */
+    int64_t backup;    /* that is pending, or 0 */
+    bool is_abandoned; /* no broker works on that backup any more */
     bool has_leaders;
     uint16_t leaders[WG_STEP_BROKERS_MAX];
 };
@@ -93,18 +96,31 @@ bool sim_operator_has_pending_step(const struct sim_cluster *c) {
     bool is_pending = sim_operator_has_waiting_step(c) || c->restoring || sim_is_purging(c) ||
                       sim_upgrade_waits(c, reason, sizeof reason);
     for (uint32_t step = 0; step < c->operator->step_times.count && !is_pending; step++) {
-        is_pending = time_of(c, step)->is_pending;
+        is_pending = time_of(c, step)->is_pending && !time_of(c, step)->is_abandoned;
     }
     return is_pending;
 }
 
 /* --- every second ----------------------------------------------------------------------------- */
 
+/* A broker keeps a snapshot and the log for as long as it takes a backup. */
+static bool is_any_backup_being_taken(const struct sim_cluster *c) {
+    bool is_taken = false;
+    for (wg_node_id node = 0; node < c->broker_count; node++) {
+        for (wg_partition_id p = 1; p <= sim_cluster_partitions(c); p++) {
+            is_taken |= c->brokers[node]->node != NULL &&
+                        sim_broker_replicates(c->brokers[node], p) &&
+                        sim_gauge_backup_holds(c->judges, node, p);
+        }
+    }
+    return is_taken;
+}
+
 static void note_complete_backups(struct sim_cluster *c) {
     struct sim_points points = {NULL, 0};
     for (uint32_t step = 0; step < c->operator->step_times.count; step++) {
-        const struct step_time *own = time_of(c, step);
-        bool waits = own->is_pending && own->backup != 0;
+        struct step_time *own = time_of(c, step);
+        bool waits = own->is_pending && own->backup != 0, is_in_progress = false;
         if (waits && points.list == NULL) {
             points = sim_points_look(c);
         }
@@ -113,6 +129,12 @@ static void note_complete_backups(struct sim_cluster *c) {
             if (point->id == own->backup && point->completed == point->partitions) {
                 sim_step_note_end(c, step);
             }
+            is_in_progress |= point->id == own->backup && point->goes_on;
+        }
+        /* Recordings of 0.10 expect the load to wait for a failed backup. */
+        if (waits && c->scenario->written_for > SIM_RELEASE_0_10) {
+            own->is_abandoned =
+                !is_any_backup_being_taken(c) || (own->is_abandoned && !is_in_progress);
         }
     }
     free(points.list);

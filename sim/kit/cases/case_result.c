@@ -61,18 +61,26 @@ void kit_result_not_applicable(struct kit_case_result *result, const char *reaso
     result->does_not_apply = true;
 }
 
+/* To be freed. */
+static char *placed_message(const struct wg_run_result *run,
+                            const struct wg_result_violation *violation) {
+    bool lacks_place = violation->partition != 0 && run->export_count > 1 &&
+                       strstr(violation->message, "partition") == NULL;
+    return cli_text("%s%s", violation->message,
+                    lacks_place ? wg_phrase(", in partition %u", violation->partition).text : "");
+}
+
+/* `happened` is about the record that the summary follows, which need not be the first that broke
+ * the rule. */
 static void fail(struct kit_case_result *result) {
     const struct wg_run_result *run = &result->job.result;
     const struct wg_result_violation *violation = kit_main_violation(run);
-    bool lacks_place = violation->partition != 0 && run->export_count > 1 &&
-                       strstr(violation->message, "partition") == NULL;
+    char *damage = placed_message(run, wg_damaged_record(run, violation).violation);
     free(result->message);
-    result->message =
-        cli_text("%s%s", violation->message,
-                 lacks_place ? wg_phrase(", in partition %u", violation->partition).text : "");
-    set_verdict(
-        result, WG_FAILED,
-        cli_text("%s (blame: %s): %s", violation->invariant, violation->blame, result->message));
+    result->message = placed_message(run, violation);
+    set_verdict(result, WG_FAILED,
+                cli_text("%s (blame: %s): %s", violation->invariant, violation->blame, damage));
+    free(damage);
 }
 
 bool kit_result_outcome(struct kit_case_result *result) {

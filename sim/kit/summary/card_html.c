@@ -71,25 +71,6 @@ static void put_entry(const char *term, const char *text, FILE *out) {
     wg_html(out, "<dt>%s</dt><dd>%s</dd>\n", term, text);
 }
 
-/* About the record that the summary follows, which need not be the first that broke the rule. To
- * be freed. */
-static char *what_happened(const struct kit_card *card, const struct kit_case_result *result) {
-    const struct wg_result_violation *violation = kit_result_violation(result);
-    struct wg_damaged_record record = kit_result_record(result);
-    if (record.position == 0 || violation->position == 0 || wg_names_record(violation, record)) {
-        return kit_with_name(&card->naming, result->happened);
-    }
-    char *text =
-        record.violation != violation
-            ? cli_text("%s (blame: %s): %s", violation->invariant, violation->blame,
-                       record.violation->message)
-            : cli_text("%s (blame: %s): record %" PRId64 " of partition %u is the first it damaged",
-                       violation->invariant, violation->blame, record.position, record.partition);
-    char *named = kit_with_name(&card->naming, text);
-    free(text);
-    return named;
-}
-
 static void put_situation(const struct kit_card *card, const struct kit_case_result *result,
                           FILE *out) {
     uint32_t count;
@@ -155,7 +136,7 @@ static void put_evidence(const struct kit_card *card, const struct kit_case_resu
     if (result->cause.steps.handler != NULL) {
         put_entry("Handler", result->cause.steps.handler, out);
     }
-    char *happened = what_happened(card, result);
+    char *happened = kit_with_name(&card->naming, result->happened);
     put_entry("Happened", happened, out);
     free(happened);
     if (result->printed != NULL) {
@@ -216,7 +197,7 @@ static void put_case_row(const struct kit_card *card, const struct kit_case_resu
                          FILE *out) {
     const struct kit_case_result *finding = kit_finding_of(card, result);
     bool failed = result->verdict == WG_FAILED || result->verdict == WG_ERROR;
-    char *happened = what_happened(card, result);
+    char *happened = kit_with_name(&card->naming, result->happened);
     wg_html(out, "<tr><td class=\"%s\">%s</td><td>", failed ? "bad" : "", kit_result_word(result));
     if (finding != NULL) {
         wg_html(out, "<a href=\"#%s\">%s</a>", finding->name, result->name);

@@ -29,7 +29,7 @@ static void put_suite(const struct kit_naming *naming, uint64_t seed, struct wg_
 
 /* These two are about a failure or an error. To be freed. */
 static char *message_of(const struct kit_card *card, const struct kit_case_result *result) {
-    const struct wg_result_violation *violation = kit_result_violation(result);
+    const struct wg_result_violation *violation = kit_result_record(result).violation;
     char *message = kit_result_evidence(result)->stall != WG_STALL_NONE
                         ? kit_story_headline(&card->naming, result)
                         : kit_with_name(&card->naming,

@@ -212,6 +212,15 @@ static bool may_name_run_dir(const struct cli_page_request *request, const char 
            !cli_is_merged(&cli_sweep_format, run_dir);
 }
 
+/* A page beside its results needs no absolute path, which would tell its readers about the
+ * machine. */
+static const char *source_of(const struct cli_page_request *request, const char *run_dir) {
+    bool is_needed = request->out != NULL || request->earlier_count > 0;
+    return may_name_run_dir(request, run_dir) && (is_needed || request->run[0] != '/')
+               ? request->run
+               : NULL;
+}
+
 /* Drops the runs that were not asked for, and marks those that were shrunk. */
 static void select_runs(const struct cli_page_request *request, const char *run_dir,
                         struct wg_result_file *file) {
@@ -387,7 +396,7 @@ static int render_results(const struct cli_page_request *request, const struct w
     bool compares = request->seed == NULL && request->earlier_count > 0;
     bool is_whole = request->seed == NULL && request->scenario == NULL;
     json_t *variation = is_whole && !compares ? cli_variation_of(run_dir) : NULL;
-    page.source = may_name_run_dir(request, run_dir) ? request->run : NULL;
+    page.source = source_of(request, run_dir);
     page.before = (struct wg_runs){before.all, before.count};
     page.reached = file->reached;
     page.unmet = file->unmet;

@@ -87,6 +87,15 @@ def test_three_seeds_have_details_and_the_others_a_command(waggle, sweep):
     assert sweep.read_text() == before
 
 
+def test_a_page_beside_its_results_names_no_absolute_path(waggle):
+    write(until="8s", faults=[OUTAGE], expect=TOO_SLOW)
+    folder = Path("out").resolve()
+    waggle("run", "s.yaml", "--seeds", 4, "--out", folder, code=1)
+    page = read("out/report.html")
+    assert str(folder) not in page
+    assert "waggle report . --scenario s --seed" in page and "in the folder of this page" in page
+
+
 def test_the_next_sweep_removes_only_the_pages_that_waggle_wrote(waggle, sweep):
     own = Path(waggle("report", "my out", "--scenario", "s", code=1).stdout.strip())
     mine = sweep.with_name("report-mine.html")
@@ -174,6 +183,19 @@ def test_headings_rows_and_charts_have_the_figures_of_the_result(waggle, kind):
         assert 'class="veil"' in section(page, "The log grew")
 
 
+def test_the_disks_have_the_figures_of_the_result(waggle):
+    write(**SHORT_OUTAGE, cluster={"disk": {"size": "8MiB"}, "brokers": 4, "partitions": 2})
+    page, run = run_once(waggle)
+    peaks = [each["used_bytes"]["peak"] for each in run["usage"]["brokers"]]
+    markup = section(page, "[^<]*Brokers used")
+    assert f"used up to {size(max(peaks))} of {size(run['usage']['disk_bytes'])}" in words(markup)
+    assert len(set(peaks)) > 1
+    assert [row for row in rows_of(markup) if row[0].startswith("Disk")] == [
+        (f"Disk {number}", f"up to {size(peak)}", size(peak) if peak == max(peaks) else "")
+        for number, peak in enumerate(peaks)
+    ]
+
+
 def test_the_heading_is_about_the_same_log_as_the_summary(waggle):
     write(until="5s")
     run_once(waggle)
@@ -249,7 +271,11 @@ def test_a_plot_of_moments_has_a_vertical_scale(waggle):
 @pytest.mark.shrinks_and_repeats
 def test_a_card_follows_one_record(waggle):
     options = "--args", "mode: acks-early", "--only", "sink-down", "--out", "card"
-    record = re.search(r"--follow 1:(\d+)", waggle("test", "faulty", *options, code=1).stdout)[1]
+    said = waggle("test", "faulty", *options, "--verbose", "--junit", "j.xml", code=1).stdout
+    record = re.search(r"--follow 1:(\d+)", said)[1]
+    stored = json.loads(waggle("test", "faulty", *options, "--format", "json", code=1).stdout)
+    for text in said, Path("j.xml").read_text(), stored["situations"][0]["happened"]:
+        assert set(re.findall(r"record (\d+)", text)) == {record}
     page = read("card/card.html")
     happened = re.search("<dt>Happened</dt>.*", page)[0]
     case = re.search('<a href="#sink-down">.*', page)[0]

@@ -1,5 +1,5 @@
 /* The modes of `faulty`, and when they strike. The table is the documentation:
- * docs/reference/exporter-api.md lists it, scenarios/gallery has a scenario for each row. */
+ * docs/reference/built-in-exporters.md lists it, scenarios/gallery has a scenario for each row. */
 #include "exporters/faulty/faulty_internal.h"
 
 #include "exporters/common/args.h"

@@ -1,4 +1,4 @@
-/* Clock jumps (docs/reference/outages.md): while all programs of a run sleep and no real server
+/* Clock jumps (docs/reference/time.md): while all programs of a run sleep and no real server
  * owes them a response, their clocks move to the next deadline. They all move together, so a run
  * has one "client time": real time plus all that was skipped. */
 #ifndef SIM_EXPORTER_HOST_JUMPS_H

@@ -205,6 +205,14 @@ def test_no_complete_backup_misses_any_limit_on_its_age(run):
     assert "no backup completed" in run(cluster=STORE, **keys, code=1)["screen"]
 
 
+@pytest.mark.finds_causes
+def test_the_cause_of_one_failed_backup_is_named(waggle):
+    faults = [{"at": "1s", "fault": "store.denied", "for": "5s"}]
+    write(cluster=STORE, faults=faults, steps=[backup(2, 1)], expect=[limit("failedBackups", 0)])
+    said = waggle("run", "s.yaml", "--seed", 1, "--why", code=1).stdout
+    assert "1 failed backup: 0 without" in said
+
+
 def test_a_limit_on_backups_needs_one(run):
     said = run(expect=[limit("failedBackups", 0)], code=4)["screen"]
     assert "no backup was requested" in said

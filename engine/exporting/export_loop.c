@@ -245,7 +245,9 @@ wg_status wg_director_export_step(struct wg_director *director, bool *ret_more) 
     if (!*ret_more) {
         return WG_OK;
     }
-    if (wg_exporter_timers_next(&director->timers) <= now) {
+    /* In the order in which they came due, or slow timers would keep followers from learning. */
+    wg_time next_timer = wg_exporter_timers_next(&director->timers);
+    if (next_timer <= now && next_timer <= director->next_distribution) {
         struct wg_exporter_timer due = wg_exporter_timers_pop(&director->timers);
         if (wg_director_retries(director)) {
             wg_met(director->env, WG_MET_EXPORT_TIMER_IN_RETRY);

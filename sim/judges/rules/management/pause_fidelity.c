@@ -20,6 +20,7 @@ struct pause {
     wg_position under_way; /* last record handed out */
     wg_position frozen;    /* SOFT_PAUSED: lowest position then; WG_POSITION_MAX = unknown */
     bool mixed;            /* exporters were enabled or disabled since */
+    bool has_new_setting;   /* ... since its director opened */
     wg_time resumed_at;    /* 0 = nothing to be seen through */
     wg_position wanted[MOST_EXPORTERS]; /* acknowledged while positions stood still, -1 = none */
 };
@@ -137,7 +138,7 @@ static void on_director(struct sim_judges *b, wg_node_id node,
                                  const struct wg_claim *claim) {
     struct pause *pause = pause_of(b, node, claim->partition);
     pause->under_way = 0;
-    pause->mixed = false;
+    pause->mixed = pause->has_new_setting = false;
     pause->frozen = WG_POSITION_MAX; /* known when its exporters have started */
     forget_wanted(pause);
 }
@@ -148,7 +149,7 @@ static void on_director(struct sim_judges *b, wg_node_id node,
 static void on_setting(struct sim_judges *b, wg_node_id node,
                                 const struct wg_claim *claim) {
     struct pause *pause = pause_of(b, node, claim->partition);
-    pause->mixed = true;
+    pause->mixed = pause->has_new_setting = true;
     if (claim->a < MOST_EXPORTERS) {
         pause->wanted[claim->a] = WG_POSITION_NONE;
     }
@@ -173,13 +174,23 @@ static void on_position(struct sim_judges *b, wg_node_id node,
     }
 }
 
+/* An exporter that was enabled between the copy and the pause has lowered `frozen`. */
+static bool may_precede_an_exporter(const struct sim_judges *b, wg_node_id node,
+                                    const struct wg_claim *claim) {
+    bool may = false;
+    for (uint32_t e = 0; e < b->setup->exporter_count; e++) {
+        may |= judge_instance_may_be_newer(b, node, claim->partition, e, (wg_position)claim->c);
+    }
+    return may && pause_of(b, node, claim->partition)->has_new_setting;
+}
+
 static void on_snapshot(struct sim_judges *b, wg_node_id node,
                                  const struct wg_claim *claim) {
     const struct pause *pause = pause_of(b, node, claim->partition);
     wg_position frozen = pause->frozen == WG_POSITION_NONE ? 0 : pause->frozen;
     if (judge_exporting_phase(b, node, claim->partition) == WG_EXPORTING_SOFT_PAUSED &&
         !pause->mixed && (wg_position)claim->d > frozen && is_active(b, node, claim->partition) &&
-        b->setup->exporter_count > 0) {
+        b->setup->exporter_count > 0 && !may_precede_an_exporter(b, node, claim)) {
         judge_violate(b, RULE_PAUSE_FIDELITY, sim_reason("snapshot-beyond-soft-pause"),
                       SIM_BLAME_ENGINE, claim->partition, -1,
                       "broker %u took a snapshot exported up to %lld although exporting was "

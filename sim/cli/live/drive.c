@@ -4,6 +4,7 @@
  * nothing else is due, so its place in the queue is the same when that file is replayed. */
 #include "reports/figures/figure_table.h"
 #include "reports/phrase.h"
+#include "reports/verdict/actions.h"
 #include "sim/base/units.h"
 #include "sim/cli/live/live.h"
 #include "sim/run/cluster/cluster.h"
@@ -59,11 +60,12 @@ bool live_is_full(const struct live *live) {
     return live->options.scenario->step_count >= SIM_STEPS_MAX || ftell(live->file) > FILE_MAX;
 }
 
-static uint32_t line_of_last_fault(const struct live *live) {
+/* `number` counts from 1. */
+static uint32_t line_of_fault(const struct live *live, uint32_t number) {
     char *text = scenario_text(live);
     const char *entry = strstr(text, "\nfaults:\n");
     uint32_t line = 2;
-    for (uint32_t i = 0; entry != NULL && i < live->options.scenario->fault_count; i++) {
+    for (uint32_t i = 0; entry != NULL && i < number; i++) {
         entry = strstr(entry + 1, "\n  - ");
     }
     for (const char *at = text; entry != NULL && at < entry; at++) {
@@ -71,6 +73,14 @@ static uint32_t line_of_last_fault(const struct live *live) {
     }
     free(text);
     return line;
+}
+
+void live_update_lines(const struct live *live, struct wg_action *actions, uint32_t count) {
+    for (uint32_t i = 0; live->is_driven && i < count; i++) {
+        if (actions[i].kind == WG_ACTION_FAULT && actions[i].line != 0) {
+            actions[i].line = line_of_fault(live, actions[i].number);
+        }
+    }
 }
 
 /* --- waiting ---------------------------------------------------------------------------------- */
@@ -153,7 +163,7 @@ static bool begin_fault(struct live *live) {
     struct sim_fault_options *fault = &scenario->faults[scenario->fault_count++];
     *fault = live->fault;
     fault->at = live->driver.now;
-    fault->line = line_of_last_fault(live);
+    fault->line = line_of_fault(live, scenario->fault_count);
     save(live);
     sim_fault_plan_add(c->faults, c->choices);
     return pass_time(live, 0);

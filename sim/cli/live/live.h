@@ -47,6 +47,9 @@ bool live_drive(struct live *live, const struct http_request *request, const cha
 /* Makes the scenario last beyond that time, if the session has driven it, and saves it. */
 void live_extend(struct live *live, wg_time until);
 bool live_is_full(const struct live *live);
+/* Healing a fault adds its `for` to the file, which moves the faults below it. */
+struct wg_action;
+void live_update_lines(const struct live *live, struct wg_action *actions, uint32_t count);
 
 /* --- readings.c --- */
 /* Writes JSON or, as `*ret_is_text` says, plain text. Returns false with the reason in `out`. */

@@ -215,6 +215,7 @@ static void before_checks(void *ctx) {
 static void after_checks(void *ctx, const struct wg_run_result *result) {
     struct live *live = ctx;
     struct text verdict = {0};
+    live_update_lines(live, result->actions, result->action_count);
     if (!live->owes_verdict) {
         return;
     }

@@ -88,7 +88,8 @@ def backs_off(bench, keys):
     wake-up. A clock that did not follow them would be over a minute late."""
     latest = RECOVERY + (12 if '"ticks"' in keys else 2)
     figures = f"{FAILS % (ATTEMPTS, ATTEMPTS)}, {RECOVERS % (RECOVERY - 1, latest)}"
-    bench.run_with(0, keys, f"{OUTAGE}\nexpect: [{figures}]")
+    run = bench.run_with((0, 1), keys, f"{OUTAGE}\nexpect: [{figures}]")
+    assert (run["verdict"], [each["message"] for each in run["violations"]]) == ("passed", [])
 
 
 @pytest.mark.parametrize(("language", "way"), ROWS)

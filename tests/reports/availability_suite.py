@@ -188,7 +188,7 @@ class Availability(Case):
         zeros = {"number": "0", "duration": "0s", "size": "0B", "percentage": "0%"}
         listed = re.findall(r"^(\w+) \(a (\w+)", self.waggle("list", "--figures"), re.M)
         pattern = "Recovery|Order|Steady|cleanup|IncidentVisible|brokerCatchUp|Step|Retention"
-        pattern += "|splitInstances|failedAttempts|longestRetryPause"
+        pattern += "|splitInstances|failedAttempts|longestRetryPause|failedBackups|backupAge"
         run = self.play(LOAD + limits(*(f"{n}, min: {zeros[u]}" for n, u in listed)), code=1)
         self.assertEqual(
             [v["message"].split(": ")[1] for v in run["violations"]], ["sinkSteadySize"]

@@ -60,7 +60,7 @@ def test_a_record_that_never_comes_fails_the_run(waggle):
         ("{ record: JOB.CREATED, partition: 3 }", "there is no partition 3"),
         ("{ record: JOB.CREATED, event: role.leader }", "mutually exclusive"),
         ("{ event: broker.restart, partition: 1 }", "does not apply to partitions"),
-        ("{ nth: 2 }", "the key `event`, `record` or `previous` is missing"),
+        ("{ nth: 2 }", "the key `event`, `record`, `previous` or `step` is missing"),
     ],
 )
 def test_a_wrong_condition_is_rejected(waggle, condition, message):

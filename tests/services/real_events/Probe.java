@@ -28,6 +28,10 @@ final class Probe {
       root = root.getCause();
     }
     String message = String.valueOf(root.getMessage()).replaceAll("[0-9]+", "N");
+    // The request takes two writes. A reset between them has other words than one at a read.
+    if (message.startsWith("Connection reset")) {
+      return error.getClass().getSimpleName() + " (ECONNRESET)";
+    }
     return "%s (%s %s)"
         .formatted(error.getClass().getSimpleName(), root.getClass().getSimpleName(), message);
   }

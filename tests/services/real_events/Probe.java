@@ -28,10 +28,6 @@ final class Probe {
       root = root.getCause();
     }
     String message = String.valueOf(root.getMessage()).replaceAll("[0-9]+", "N");
-    // The request takes two writes. A reset between them has other words than one at a read.
-    if (message.startsWith("Connection reset")) {
-      return error.getClass().getSimpleName() + " (ECONNRESET)";
-    }
     return "%s (%s %s)"
         .formatted(error.getClass().getSimpleName(), root.getClass().getSimpleName(), message);
   }
@@ -40,10 +36,11 @@ final class Probe {
     HttpClient client =
         kept != null ? kept : HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
     kept = null;
+    // A body would take a second write. If that meets a reset, it races with the reader for the error.
     HttpRequest request =
         HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + words[0]))
             .timeout(Duration.ofMillis(Long.parseLong(words[1])))
-            .POST(HttpRequest.BodyPublishers.ofString("{}"))
+            .POST(HttpRequest.BodyPublishers.noBody())
             .build();
     String part = "head";
     try {

@@ -55,7 +55,7 @@ static bool receive(int fd, int head_ms, int body_ms) {
 
 static void post(char *words, bool keeps) {
     static int kept = -1;
-    static const char request[] = "POST / HTTP/1.1\r\nHost: sink\r\nContent-Length: 2\r\n\r\n{}";
+    static const char request[] = "POST / HTTP/1.1\r\nHost: sink\r\nContent-Length: 0\r\n\r\n";
     int port = (int)strtol(words, &words, 10), head_ms = (int)strtol(words, &words, 10);
     int fd = kept >= 0 ? kept : socket(AF_INET, SOCK_STREAM | SOCK_NONBLOCK, 0);
     bool is_complete = false;

@@ -35,10 +35,8 @@ def reach(moment: str, connection: socket.socket) -> None:
 
 
 def respond(connection: socket.socket) -> bool:
-    # A client that is still writing would get the reset there, and then read an end of stream.
-    while not (request := connection.recv(4096, socket.MSG_PEEK)).endswith(b"{}"):
-        if not request:
-            return False
+    if not (request := connection.recv(4096, socket.MSG_PEEK)):
+        return False
     reach("before reading", connection)
     connection.recv(len(request))
     reach("after reading", connection)

@@ -659,6 +659,10 @@ struct wg_phrase wg_figure_unknown_if(const struct wg_named_figure *figure) {
 
 bool wg_figure_is_unbounded(const struct wg_named_figure *figure, const struct wg_run_result *run,
                             const char *exporter) {
+    if (figure->source->read == read_responses || figure->source->read == read_durations) {
+        struct wg_measurement measured = wg_figure_measure(figure, run, exporter);
+        return !measured.value.known && measured.absence == WG_NEVER_ENDED;
+    }
     bool is_size = figure->source == &steady_sizes && run->usage != NULL;
     for (uint32_t i = 0; is_size && i < run->usage->sink_count; i++) {
         if (strcmp(run->usage->sinks[i].exporter, exporter) == 0) {

@@ -54,7 +54,8 @@ struct wg_measurement wg_figure_measure(const struct wg_named_figure *figure,
 struct wg_phrase wg_figure_unknown_if(const struct wg_named_figure *figure);
 /* One of the run's `counters`; unknown if it has none of that name. */
 struct wg_figure wg_run_counter(const struct wg_run_result *run, const char *name);
-/* Whether it is unknown because it grows without a limit. */
+/* Whether it is unknown because it grows without a limit, or is a percentile that falls among
+ * those that never finished. */
 bool wg_figure_is_unbounded(const struct wg_named_figure *figure, const struct wg_run_result *run,
                             const char *exporter);
 

@@ -2,7 +2,9 @@
 
 import json
 import math
+import re
 from pathlib import Path
+from xml.etree import ElementTree
 
 import pytest
 
@@ -129,6 +131,19 @@ def test_rejected_requests_do_not_look_fast(run):
     assert "more than half of the requests failed" in said
 
 
+def test_junit_names_a_missed_percentile(run):
+    expect = [limit("instanceDurationMedian", "100ms")]
+    run("--reporter", "junit=r.xml", **waiting("1s"), expect=expect, code=1)
+    (failure,) = ElementTree.parse("r.xml").iter("failure")
+    assert "the median duration of instances was" in failure.attrib["message"]
+
+
+def test_a_percentile_among_open_instances_is_unbounded_in_comparisons(waggle):
+    write(**waiting("1s"), expect=[limit("instanceDurationP99", "1m")])
+    said = waggle("run", "s.yaml", "--seed", 1, "--vary", "workload.0.poison=0%,20%", code=1).stdout
+    assert re.search(r"20%.* unbounded", said)
+
+
 def test_instances_that_stay_open_do_not_look_fast(run):
     keys = waiting("1s", poison="20%") | {"exporters": ARCHIVE}
     result = run(**keys, expect=[limit("instanceDurationP99", "1h")], code=1)
@@ -175,6 +190,14 @@ def test_an_open_load_waits_only_for_a_backup_that_is_being_taken(run, fault, fa
     load = [{"process": "one-task", "rate": "1/s"}]
     measured = run(cluster=STORE, workload=load, tolerate=tolerate, **keys)["backups"]
     assert measured["failed"] == failed and measured["greatest_age_ns"] // SECOND in age
+
+
+def test_a_limit_on_the_age_can_be_added_to_a_scenario_of_0_10(run):
+    keys = {"faults": [{"at": "9s", "fault": "store.denied", "for": "5s"}], "writtenFor": "0.10.0"}
+    keys |= {"steps": [backup(2, 1), backup(10, 2)], "cluster": STORE}
+    keys |= {"tolerate": [{"untested": "failed-step", "reason": "the store denies it"}]}
+    load = [{"process": "one-task", "rate": "1/s"}]
+    assert run(workload=load, expect=[limit("backupAge", "1m")], **keys)["backups"]["failed"] == 1
 
 
 def test_a_deleted_backup_no_longer_counts(run):

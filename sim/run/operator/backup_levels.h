@@ -10,7 +10,7 @@
 void sim_backup_levels_requested(struct sim_cluster *c, int64_t id);
 /* OBJECT */
 void sim_backup_levels_fact(struct sim_cluster *c, const struct sim_fact *fact);
-/* A restore makes the backups after that one unusable; 0 = a purge. */
+/* A restore makes the backups after that one unusable; 0 = a purge, or the loss of all volumes. */
 void sim_backup_levels_restored(struct sim_cluster *c, int64_t id);
 struct wg_backup_levels sim_backup_levels(struct sim_cluster *c);
 

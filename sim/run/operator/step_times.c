@@ -116,6 +116,16 @@ static bool is_any_backup_being_taken(const struct sim_cluster *c) {
     return is_taken;
 }
 
+/* Such recordings expect the load to wait for a failed backup, which adds to `backupAge`. */
+static bool may_be_recorded_by_0_10(const struct sim_scenario *scenario) {
+    bool limits_age = false;
+    for (uint32_t i = 0; i < scenario->expect_count; i++) {
+        const struct sim_expect_options *own = &scenario->expects[i];
+        limits_age |= own->kind == SIM_EXPECT_FIGURE && strcmp(own->figure, "backupAge") == 0;
+    }
+    return scenario->written_for <= SIM_RELEASE_0_10 && !limits_age;
+}
+
 static void note_complete_backups(struct sim_cluster *c) {
     struct sim_points points = {NULL, 0};
     for (uint32_t step = 0; step < c->operator->step_times.count; step++) {
@@ -131,8 +141,7 @@ static void note_complete_backups(struct sim_cluster *c) {
             }
             is_in_progress |= point->id == own->backup && point->goes_on;
         }
-        /* Recordings of 0.10 expect the load to wait for a failed backup. */
-        if (waits && c->scenario->written_for > SIM_RELEASE_0_10) {
+        if (waits && !may_be_recorded_by_0_10(c->scenario)) {
             own->is_abandoned =
                 !is_any_backup_being_taken(c) || (own->is_abandoned && !is_in_progress);
         }

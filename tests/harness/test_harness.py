@@ -82,7 +82,7 @@ def assert_replays(waggle, saved):
     done = waggle("run", saved, "--seed", driven["seed"], "--format", "json", code=(0, 1, 4))
     replayed = json.loads(done.stdout)["runs"][0]
     assert json.loads(done.stdout)["summary"] == results_of(saved)["summary"]
-    for key in ("hash", "sim_ns", "verdict", "records", "actions", "usage"):
+    for key in "hash sim_ns verdict records actions usage availability limits".split():
         assert replayed.get(key) == driven.get(key), saved.read_text()
     checks = json.loads(done.stdout)["reached"]["judges"]
     assert results_of(saved)["reached"]["judges"] == checks, saved.read_text()
@@ -155,6 +155,17 @@ def test_a_random_driven_run_equals_its_saved_scenario(drive, waggle, seed):
     done = drive(*operations, *FINISH, code=(0, 1, 3), seed=seed, rest=rest, scenario=scenario)
     assert done.returncode != 1 or "had no response" in done.stderr, done.stderr
     assert_replays(waggle, saved_by(done))
+
+
+def test_the_result_has_the_lines_of_the_saved_file(drive, waggle):
+    operations = ["inject", "{ fault: sink.down }", "for", "1s"]
+    operations += ["inject", "{ fault: broker.kill, target: { broker: 0 }, for: 2s }", "for", "1s"]
+    rest = RECORDER + "expect: [{ that: figure, name: committed, min: 1 }]\n"
+    saved = saved_by(drive(*operations, "heal", 1, "for", "10s", *FINISH, rest=rest))
+    lines, run = ["", *saved.read_text().splitlines()], run_of(saved)
+    assert "figure" in lines[run["limits"][0]["line"]]
+    assert all(lines[each["line"]].startswith("  - ") for each in run["availability"]["recoveries"])
+    assert_replays(waggle, saved)
 
 
 @pytest.mark.parametrize(

@@ -2,6 +2,7 @@
  *
  * A fault or step is in the scenario's file before it is carried out. It gets a moment at which
  * nothing else is due, so its place in the queue is the same when that file is replayed. */
+#include "reports/figures/availability.h"
 #include "reports/figures/figure_table.h"
 #include "reports/phrase.h"
 #include "reports/verdict/actions.h"
@@ -60,10 +61,9 @@ bool live_is_full(const struct live *live) {
     return live->options.scenario->step_count >= SIM_STEPS_MAX || ftell(live->file) > FILE_MAX;
 }
 
-/* `number` counts from 1. */
-static uint32_t line_of_fault(const struct live *live, uint32_t number) {
-    char *text = scenario_text(live);
-    const char *entry = strstr(text, "\nfaults:\n");
+/* Of an entry of a list, counted from 1. */
+static uint32_t line_in(const char *text, const char *list, uint32_t number) {
+    const char *entry = strstr(text, wg_phrase("\n%s:\n", list).text);
     uint32_t line = 2;
     for (uint32_t i = 0; entry != NULL && i < number; i++) {
         entry = strstr(entry + 1, "\n  - ");
@@ -71,16 +71,41 @@ static uint32_t line_of_fault(const struct live *live, uint32_t number) {
     for (const char *at = text; entry != NULL && at < entry; at++) {
         line += *at == '\n';
     }
-    free(text);
     return line;
 }
 
-void live_update_lines(const struct live *live, struct wg_action *actions, uint32_t count) {
-    for (uint32_t i = 0; live->is_driven && i < count; i++) {
-        if (actions[i].kind == WG_ACTION_FAULT && actions[i].line != 0) {
-            actions[i].line = line_of_fault(live, actions[i].number);
+void live_update_expected_lines(struct live *live) {
+    char *text = live->is_driven ? scenario_text(live) : nullptr;
+    for (uint32_t i = 0; text != nullptr && i < live->options.scenario->expect_count; i++) {
+        live->options.scenario->expects[i].line = line_in(text, "expect", i + 1);
+    }
+    free(text);
+}
+
+/* A fault keeps the line that it had when it was added. */
+static uint32_t present_line(const struct sim_scenario *scenario, const char *text, uint32_t line) {
+    for (uint32_t i = 0; i < scenario->fault_count; i++) {
+        if (scenario->faults[i].line == line) {
+            return line_in(text, "faults", i + 1);
         }
     }
+    return line;
+}
+
+void live_update_fault_lines(const struct live *live, const struct wg_run_result *result) {
+    if (!live->is_driven) {
+        return;
+    }
+    char *text = scenario_text(live);
+    const struct sim_scenario *scenario = live->options.scenario;
+    for (uint32_t i = 0; i < result->action_count; i++) {
+        result->actions[i].line = present_line(scenario, text, result->actions[i].line);
+    }
+    const struct wg_availability *all = result->availability;
+    for (uint32_t i = 0; all != nullptr && i < all->recovery_count; i++) {
+        all->recoveries[i].line = present_line(scenario, text, all->recoveries[i].line);
+    }
+    free(text);
 }
 
 /* --- waiting ---------------------------------------------------------------------------------- */
@@ -163,7 +188,9 @@ static bool begin_fault(struct live *live) {
     struct sim_fault_options *fault = &scenario->faults[scenario->fault_count++];
     *fault = live->fault;
     fault->at = live->driver.now;
-    fault->line = line_of_fault(live, scenario->fault_count);
+    char *text = scenario_text(live);
+    fault->line = line_in(text, "faults", scenario->fault_count);
+    free(text);
     save(live);
     sim_fault_plan_add(c->faults, c->choices);
     return pass_time(live, 0);

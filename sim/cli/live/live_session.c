@@ -205,6 +205,7 @@ static void keep_document(void *ctx, uint32_t exporter, int64_t partition, wg_po
 
 static void before_checks(void *ctx) {
     struct live *live = ctx;
+    live_update_expected_lines(live);
     if (live->stays) {
         live->options.box->waits = 1;
         live_storage_save(live);
@@ -215,7 +216,7 @@ static void before_checks(void *ctx) {
 static void after_checks(void *ctx, const struct wg_run_result *result) {
     struct live *live = ctx;
     struct text verdict = {0};
-    live_update_lines(live, result->actions, result->action_count);
+    live_update_fault_lines(live, result);
     if (!live->owes_verdict) {
         return;
     }

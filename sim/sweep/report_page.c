@@ -215,7 +215,8 @@ static bool may_name_run_dir(const struct cli_page_request *request, const char 
 /* A page beside its results needs no absolute path, which would tell its readers about the
  * machine. */
 static const char *source_of(const struct cli_page_request *request, const char *run_dir) {
-    bool is_needed = request->out != NULL || request->earlier_count > 0;
+    bool is_needed = request->out != NULL || request->earlier_count > 0 ||
+                     strcmp(request->run, run_dir) != 0; /* a file among others */
     return may_name_run_dir(request, run_dir) && (is_needed || request->run[0] != '/')
                ? request->run
                : NULL;

@@ -96,6 +96,14 @@ def test_a_page_beside_its_results_names_no_absolute_path(waggle):
     assert "waggle report . --scenario s --seed" in page and "in the folder of this page" in page
 
 
+def test_the_commands_of_a_page_name_its_file_of_results(waggle):
+    write(until="8s", faults=[OUTAGE], expect=TOO_SLOW)
+    file = Path("nightly.json").resolve()
+    file.write_text(waggle("run", "s.yaml", "--seeds", 4, "--format", "json", code=1).stdout)
+    page = read(waggle("report", file, code=1).stdout.strip())
+    assert f"waggle report {file} --scenario s --seed" in page
+
+
 def test_the_next_sweep_removes_only_the_pages_that_waggle_wrote(waggle, sweep):
     own = Path(waggle("report", "my out", "--scenario", "s", code=1).stdout.strip())
     mine = sweep.with_name("report-mine.html")

@@ -31,7 +31,8 @@ struct wg_phrase wg_why_subject_phrase(const json_t *answer, bool is_worst_of_ma
     bool is_count =
         wg_why_unit(answer) == WG_UNIT_COUNT && json_is_integer(json_object_get(answer, "value"));
     int len = (int)strlen(name);
-    len -= wg_count_field(answer, "value") == 1 && len > 0 && name[len - 1] == 's';
+    bool is_own_name = json_is_string(json_object_get(answer, "figure"));
+    len -= is_own_name && wg_count_field(answer, "value") == 1 && len > 0 && name[len - 1] == 's';
     return is_count ? wg_phrase("%s %.*s%s", amount.text, len, name, worst)
                     : wg_phrase("%s %s%s", name, amount.text, worst);
 }

@@ -46,6 +46,16 @@ def messages(waggle, code):
     return [each["message"] for each in json.loads(done.stdout)["runs"][0]["violations"]]
 
 
+@pytest.mark.finds_causes
+def test_a_cause_keeps_the_name_of_a_counter(waggle, programs):
+    write(programs, expect=[{"that": "metric", "name": "retries", "max": 0}], faults=[OUTAGE])
+    waggle("run", "own.yaml", "--seed", 1, "--why", "--out", "out", code=1)
+    stored = json.loads(Path("out/why.json").read_text())
+    stored["why"][0]["value"] = 1
+    Path("out/why.json").write_text(json.dumps(stored))
+    assert "1 retries" in waggle("report", "out", "--out", "-", code=1).stdout
+
+
 def test_a_counter_that_must_stay_zero(waggle, programs):
     never = [{"that": "metric", "name": "retries", "max": 0}]
     write(programs, expect=never)

@@ -702,6 +702,24 @@ static void judge_pause_fidelity_knows_no_new_limit_when_told_again(void **state
     }
 }
 
+/* A snapshot that has processed more was copied after the exporter had been enabled. */
+static void judge_pause_fidelity_excuses_only_snapshots_older_than_an_exporter(void **state) {
+    (void)state;
+    for (int is_newer = 0; is_newer < 2; is_newer++) {
+        struct world *w = world_new();
+        world_commands(w, 1, 3);
+        world_director(w, 0, 1);
+        world_claim(w, 0, WG_CLAIM_PROCESSED, 1, 0, 0, 0);
+        carried_out(w, 0, true, 1);
+        world_open(w, 0, E, 1, -1);
+        world_fact(w, SIM_FACT_ADMIN, 0, 1, WG_ADMIN_SOFT_PAUSE_EXPORTING, 0, 0);
+        world_fact(w, SIM_FACT_ADMIN_DONE, 0, 1, WG_ADMIN_SOFT_PAUSE_EXPORTING, WG_OK, 0);
+        world_claim(w, 0, WG_CLAIM_SNAPSHOT, 2, 1, is_newer ? 3 : 1, 1);
+        assert_int_equal(world_count(w, "pause-fidelity"), is_newer);
+        world_free(w);
+    }
+}
+
 /* Of a director that was busy when its exporter was disabled and enabled: what the old instance
  * acknowledged while exporting was paused went with its row. */
 static void judge_pause_fidelity_forgets_what_a_former_instance_acknowledged(void **state) {
@@ -733,6 +751,7 @@ static void judge_pause_fidelity_forgets_what_a_former_instance_acknowledged(voi
 int main(void) {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(judge_pause_fidelity_knows_no_new_limit_when_told_again),
+        cmocka_unit_test(judge_pause_fidelity_excuses_only_snapshots_older_than_an_exporter),
         cmocka_unit_test(judge_pause_fidelity_forgets_what_a_former_instance_acknowledged),
         cmocka_unit_test(judge_export_at_least_once_asks_nothing_of_a_disabled_exporter),
         cmocka_unit_test(judge_export_at_least_once_counts_from_the_last_enabling_on),

@@ -24,6 +24,7 @@ struct sleep {
     int64_t due; /* 0 = it is not known to sleep */
     int fd;
     bool is_running, is_busy, is_unknown;
+    bool awaits_lock; /* a mutex, as opposed to a condition */
     long call;
 };
 
@@ -103,8 +104,10 @@ static struct sleep sleep_of(const struct sim_program_clock *clock, pid_t thread
         return busy;
     }
     if (call == SYS_futex && arguments[FUTEX_TIMEOUT] == 0) {
-        bool wakes = (arguments[FUTEX_OPERATION] & (unsigned)FUTEX_CMD_MASK) == FUTEX_WAKE;
-        return wakes ? busy : (struct sleep){.due = WG_CLOCK_NEVER, .fd = -1};
+        uint64_t operation = arguments[FUTEX_OPERATION] & (unsigned)FUTEX_CMD_MASK;
+        struct sleep endless = {
+            .due = WG_CLOCK_NEVER, .fd = -1, .awaits_lock = operation == FUTEX_WAIT};
+        return operation == FUTEX_WAKE ? busy : endless;
     }
     const struct wg_clock_wait *wait = listed_wait(clock->shared, thread);
     if (wait != NULL) {
@@ -130,6 +133,16 @@ static bool is_service(const struct sim_program_clock *clock, pid_t thread) {
         is_listed |= clock->services[i] == thread;
     }
     return is_listed;
+}
+
+/* On a busy machine, the compiler's thread can wait for a processor while it holds a lock. */
+static bool may_service_hold_lock(const struct sim_program_clock *clock) {
+    bool may = false;
+    for (uint32_t i = 0; i < clock->service_count && !may; i++) {
+        char state = state_of(clock->pid, clock->services[i]);
+        may = state != 'S' && state != '\0';
+    }
+    return may;
 }
 
 static void list_all(const struct sim_program_clock *clock, struct sim_threads *threads) {
@@ -266,6 +279,9 @@ struct sim_sleepers sim_sleepers_observe(const struct sim_program_clock *clock) 
     }
     for (size_t i = threads.count; i > 0 && due != 0; i--) { /* the runtime's own are the oldest */
         last = sleep_of(clock, threads.ids[i - 1]);
+        if (last.awaits_lock && may_service_hold_lock(clock)) {
+            last = (struct sleep){.fd = -1, .is_running = true};
+        }
         due = MIN(due, last.due);
         seen.polls |= may_be_socket(clock->shared, last.fd);
     }

@@ -11,3 +11,6 @@ if(NOT WG_SANITIZE) # sanitizers need all of the address space
   wg_test(run_memory_watch SOURCES test_memory_watch.c DEPS sim_scenario sim_run)
   target_compile_definitions(test_run_memory_watch PRIVATE _GNU_SOURCE)
 endif()
+
+wg_test(run_sleepers SOURCES test_sleepers.c DEPS sim_scenario sim_run)
+target_compile_definitions(test_run_sleepers PRIVATE _GNU_SOURCE)

@@ -289,3 +289,11 @@ def test_a_card_follows_one_record(waggle):
     case = re.search('<a href="#sink-down">.*', page)[0]
     assert record != "1"
     assert re.findall(r"record (\d+)", happened + case) == [record, record]
+
+
+@pytest.mark.slow
+def test_a_case_names_the_followed_record_if_no_violation_does(waggle):
+    command = "test", "faulty", "--args", "mode: acks-early", "--quick", "--only", "long-outage"
+    record = re.search(r"--follow 1:(\d+)", waggle(*command, code=1).stdout)[1]
+    stored = json.loads(waggle(*command, "--format", "json", code=1).stdout)
+    assert f"first damaged record is {record} of partition 1" in stored["situations"][0]["happened"]

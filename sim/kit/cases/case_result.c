@@ -70,12 +70,23 @@ static char *placed_message(const struct wg_run_result *run,
                     lacks_place ? wg_phrase(", in partition %u", violation->partition).text : "");
 }
 
-/* `happened` is about the record that the summary follows, which need not be the first that broke
- * the rule. */
+/* About the record that the summary follows, which need not be the first that broke the rule. To
+ * be freed. */
+static char *damage_of(const struct wg_run_result *run,
+                       const struct wg_result_violation *violation) {
+    struct wg_damaged_record record = wg_damaged_record(run, violation);
+    if (record.violation == violation && record.position != 0 && violation->position != 0 &&
+        !wg_names_record(violation, record)) {
+        return cli_text("%s; the first damaged record is %" PRId64 " of partition %u",
+                        violation->message, record.position, record.partition);
+    }
+    return placed_message(run, record.violation);
+}
+
 static void fail(struct kit_case_result *result) {
     const struct wg_run_result *run = &result->job.result;
     const struct wg_result_violation *violation = kit_main_violation(run);
-    char *damage = placed_message(run, wg_damaged_record(run, violation).violation);
+    char *damage = damage_of(run, violation);
     free(result->message);
     result->message = placed_message(run, violation);
     set_verdict(result, WG_FAILED,

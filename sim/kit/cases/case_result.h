@@ -51,7 +51,7 @@ struct kit_case_result {
     char *failure;             /* FAILED: its name for --known-failure */
     struct wg_notices notices; /* of all its runs, if it has several (card_notices.h) */
     char *happened;
-    char *message;          /* FAILED: the part of `happened` that describes the violation */
+    char *message;          /* FAILED: what its main violation says */
     char *printed;          /* an exception, or the last words of a process; NULL = none */
     char *remedy;           /* the advice or the option, as the card shows it; NULL = none */
     char *repeat;           /* the command that reproduces the run, or NULL */

@@ -132,6 +132,16 @@ def test_a_default_that_only_sheds_load_is_no_remedy(run):
     assert "cannot be measured with the default cluster.disk.size" in " ".join(said.split())
 
 
+@pytest.mark.slow
+def test_a_default_that_takes_far_more_work_is_given_up(run):
+    """Without the limit, the cluster writes twenty times the records."""
+    cluster = {"flowControl": {"write": {"enabled": True, "limit": 50}}}
+    load = [{"process": "one-task", "rate": "60/s", "until": "150s"}]
+    said = run("--why", cluster=cluster, workload=load, expect=limit("committed", max=1))
+    assert "measured with the default cluster.flowControl.write.enabled" in " ".join(said.split())
+    assert answer()["settings"][0]["value"] is None
+
+
 def test_a_setting_and_a_fault_are_both_named(run):
     said = run(
         cluster={"distributionInterval": "5m"}, faults=[KILL], expect=limit("storedTwice", max=1)

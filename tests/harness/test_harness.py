@@ -82,7 +82,8 @@ def assert_replays(waggle, saved):
     done = waggle("run", saved, "--seed", driven["seed"], "--format", "json", code=(0, 1, 4))
     replayed = json.loads(done.stdout)["runs"][0]
     assert json.loads(done.stdout)["summary"] == results_of(saved)["summary"]
-    for key in "hash sim_ns verdict records actions usage availability limits".split():
+    keys = "hash", "sim_ns", "verdict", "records", "actions", "usage", "availability", "limits"
+    for key in keys:
         assert replayed.get(key) == driven.get(key), saved.read_text()
     checks = json.loads(done.stdout)["reached"]["judges"]
     assert results_of(saved)["reached"]["judges"] == checks, saved.read_text()

@@ -122,7 +122,7 @@ def test_a_file_that_takes_minutes_to_upload_is_no_violation():
 
 
 def jobs(**args):
-    command = [sys.executable, "-IS", str(Path(__file__).with_name("jobs.py"))]
+    command = [sys.executable, "-IS", str(Path(__file__).with_name("latest_jobs.py"))]
     exporter = {"id": "mine", "type": "stdio", "command": command, "sink": {"database": "sqlite"}}
     args["file"] = "${sink.database}"
     return {"exporters": [exporter | {"args": args}], "workload": load("2/s", until="3s")}

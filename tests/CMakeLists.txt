@@ -102,4 +102,4 @@ wg_command_test(planted_bugs ${python_in_root} script/mutants --patches)
 wg_command_test(manual env -C ${root} build/venv/bin/mkdocs build --strict)
 wg_command_test(linters_changed ${python_in_root} script/lint --changed)
 # All files passed at this commit. Move it forward at each release, after `script/lint`.
-wg_command_test(linters env WAGGLE_CHANGED_SINCE=3d316e7b ${python_in_root} script/lint --changed LABELS slow)
+wg_command_test(linters env WAGGLE_CHANGED_SINCE=b3a8bd8d ${python_in_root} script/lint --changed LABELS slow)

@@ -14,7 +14,7 @@
 #include <cmocka.h>
 
 static pthread_mutex_t lock = PTHREAD_MUTEX_INITIALIZER;
-static bool compiles;
+static volatile bool compiles;
 static int ready[2];
 
 static void *await_lock(void *) {
@@ -28,11 +28,10 @@ static void *hold_lock(void *) {
     pthread_create(&waiter, nullptr, await_lock, nullptr);
     prctl(PR_SET_NAME, "C1 CompilerThread0");
     close(ready[1]);
-    while (true) {
-        if (!compiles) {
-            pause();
-        }
+    while (compiles) {
     }
+    pause();
+    return nullptr;
 }
 
 static struct sim_program_clock start_process() {

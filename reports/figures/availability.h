@@ -14,6 +14,7 @@ enum wg_activity { WG_OF_PROCESSING, WG_OF_EXPORTING, WG_ACTIVITIES };
 struct wg_recovery {
     char *fault;
     uint32_t line;  /* in the scenario; 0 = drawn by the nemesis */
+    uint32_t entry; /* of the scenario's faults, from 1, or 0; not stored */
     int32_t broker; /* -1 = none, or several */
     char *target;   /* an exporter or service; NULL = none, or several */
     uint32_t leader_of; /* the partition, if the scenario aimed the fault at its leader; or 0 */

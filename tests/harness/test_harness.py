@@ -162,7 +162,9 @@ def test_the_result_has_the_lines_of_the_saved_file(drive, waggle):
     operations = ["inject", "{ fault: sink.down }", "for", "1s"]
     operations += ["inject", "{ fault: broker.kill, target: { broker: 0 }, for: 2s }", "for", "1s"]
     rest = RECORDER + "expect: [{ that: figure, name: committed, min: 1 }]\n"
-    saved = saved_by(drive(*operations, "heal", 1, "for", "10s", *FINISH, rest=rest))
+    slow = "{ at: %ds, fault: sink.slow, for: 1s }"
+    rest += f"faults: [{slow % 4}, {slow % 6}]\n"
+    saved = saved_by(drive(*operations, "heal", 3, "for", "10s", *FINISH, rest=rest))
     lines, run = ["", *saved.read_text().splitlines()], run_of(saved)
     assert "figure" in lines[run["limits"][0]["line"]]
     assert all(lines[each["line"]].startswith("  - ") for each in run["availability"]["recoveries"])

@@ -36,8 +36,24 @@ static char *scenario_text(const struct live *live) {
     return text;
 }
 
+/* Of an entry of a list, counted from 1. */
+static uint32_t line_in(const char *text, const char *list, uint32_t number) {
+    const char *entry = strstr(text, wg_phrase("\n%s:\n", list).text);
+    uint32_t line = 2;
+    for (uint32_t i = 0; entry != NULL && i < number; i++) {
+        entry = strstr(entry + 1, "\n  - ");
+    }
+    for (const char *at = text; entry != NULL && at < entry; at++) {
+        line += *at == '\n';
+    }
+    return line;
+}
+
 static void save(struct live *live) {
     char *text = scenario_text(live);
+    for (uint32_t i = 0; i < live->options.scenario->expect_count; i++) {
+        live->options.scenario->expects[i].line = line_in(text, "expect", i + 1);
+    }
     if (ftruncate(fileno(live->file), 0) != 0 || fputs(text, live->file) < 0 ||
         fflush(live->file) != 0) {
         struct sim_cluster *c = live->driver.cluster;
@@ -61,49 +77,21 @@ bool live_is_full(const struct live *live) {
     return live->options.scenario->step_count >= SIM_STEPS_MAX || ftell(live->file) > FILE_MAX;
 }
 
-/* Of an entry of a list, counted from 1. */
-static uint32_t line_in(const char *text, const char *list, uint32_t number) {
-    const char *entry = strstr(text, wg_phrase("\n%s:\n", list).text);
-    uint32_t line = 2;
-    for (uint32_t i = 0; entry != NULL && i < number; i++) {
-        entry = strstr(entry + 1, "\n  - ");
-    }
-    for (const char *at = text; entry != NULL && at < entry; at++) {
-        line += *at == '\n';
-    }
-    return line;
-}
-
-void live_update_expected_lines(struct live *live) {
-    char *text = live->is_driven ? scenario_text(live) : nullptr;
-    for (uint32_t i = 0; text != nullptr && i < live->options.scenario->expect_count; i++) {
-        live->options.scenario->expects[i].line = line_in(text, "expect", i + 1);
-    }
-    free(text);
-}
-
-/* A fault keeps the line that it had when it was added. */
-static uint32_t present_line(const struct sim_scenario *scenario, const char *text, uint32_t line) {
-    for (uint32_t i = 0; i < scenario->fault_count; i++) {
-        if (scenario->faults[i].line == line) {
-            return line_in(text, "faults", i + 1);
-        }
-    }
-    return line;
-}
-
 void live_update_fault_lines(const struct live *live, const struct wg_run_result *result) {
     if (!live->is_driven) {
         return;
     }
     char *text = scenario_text(live);
-    const struct sim_scenario *scenario = live->options.scenario;
     for (uint32_t i = 0; i < result->action_count; i++) {
-        result->actions[i].line = present_line(scenario, text, result->actions[i].line);
+        struct wg_action *own = &result->actions[i];
+        if (own->kind == WG_ACTION_FAULT && own->line != 0) {
+            own->line = line_in(text, "faults", own->number);
+        }
     }
     const struct wg_availability *all = result->availability;
     for (uint32_t i = 0; all != nullptr && i < all->recovery_count; i++) {
-        all->recoveries[i].line = present_line(scenario, text, all->recoveries[i].line);
+        struct wg_recovery *own = &all->recoveries[i];
+        own->line = own->entry != 0 ? line_in(text, "faults", own->entry) : own->line;
     }
     free(text);
 }

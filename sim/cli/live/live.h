@@ -47,9 +47,7 @@ bool live_drive(struct live *live, const struct http_request *request, const cha
 /* Makes the scenario last beyond that time, if the session has driven it, and saves it. */
 void live_extend(struct live *live, wg_time until);
 bool live_is_full(const struct live *live);
-/* Adding and healing faults moves the lines below them. These two give the final lines to the
- * limits, before they are checked, and to the faults in the result. */
-void live_update_expected_lines(struct live *live);
+/* Healing a fault adds its `for` to the file, which moves the faults below it. */
 void live_update_fault_lines(const struct live *live, const struct wg_run_result *result);
 
 /* --- readings.c --- */

@@ -205,7 +205,6 @@ static void keep_document(void *ctx, uint32_t exporter, int64_t partition, wg_po
 
 static void before_checks(void *ctx) {
     struct live *live = ctx;
-    live_update_expected_lines(live);
     if (live->stays) {
         live->options.box->waits = 1;
         live_storage_save(live);

@@ -86,6 +86,7 @@ void sim_availability_fault(struct sim_availability *all, const struct sim_fault
             (struct sim_timed_fault){{.from = action->begin, .until = WG_TIME_NEVER},
                                      action->kind,
                                      action->line,
+                                     action->entry,
                                      action->node,
                                      target_of(all->c, action),
                                      led_partition(all->c, action)};
@@ -225,6 +226,7 @@ static struct wg_recovery recovery_from(const struct sim_availability *all,
         add_outages(all, &all->delays[i], span, &exporting);
     }
     struct wg_recovery recovery = {.line = fault.line,
+                                   .entry = fault.entry,
                                    .broker = fault.node == WG_NODE_NONE ? -1 : (int32_t)fault.node,
                                    .at_ns = span.from - c->t0,
                                    .for_ns = lasted};

@@ -8,7 +8,7 @@
 /* One action of a fault. */
 struct sim_timed_fault {
     struct sim_period span;
-    uint32_t kind, line;
+    uint32_t kind, line, entry; /* as in struct sim_fault_action */
     wg_node_id node;
     const char *target; /* the ID of the only exporter or service that it is aimed at, or NULL */
     wg_partition_id leader_of; /* if the scenario chose the broker that way */

@@ -111,7 +111,7 @@ def test_a_comparison_shows_the_gain_beside_the_cost(waggle):
     key = "cluster.flowControl.write.enabled"
     varied = waggle("run", "s.yaml", "--seed", 1, "--vary", f"{key}=false,true")
     assert ", but " in headline(varied) and "time until stored" in headline(varied), varied.stdout
-    assert re.search(r"also changed .*\d / \d", varied.stdout), varied.stdout
+    assert re.search(r"also changed (.|\n {4})*\d / \d", varied.stdout), varied.stdout
     for value in "false", "true":
         waggle("run", "s.yaml", "--seeds", 2, "--set", f"{key}={value}", "--out", value)
     said = headline(waggle("diff", "false", "true"))

@@ -72,13 +72,13 @@ static void a_lock_of_a_working_compiler_is_no_sleep(void **) {
     assert_false(is_ever_seen_asleep(50));
 }
 
-static void a_lock_is_a_sleep_while_the_compiler_rests(void **) {
+static void a_lock_of_a_resting_compiler_is_a_sleep(void **) {
     compiles = false;
     assert_true(is_ever_seen_asleep(30000));
 }
 
 int main() {
     const struct CMUnitTest tests[] = {cmocka_unit_test(a_lock_of_a_working_compiler_is_no_sleep),
-                                       cmocka_unit_test(a_lock_is_a_sleep_while_the_compiler_rests)};
+                                       cmocka_unit_test(a_lock_of_a_resting_compiler_is_a_sleep)};
     return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

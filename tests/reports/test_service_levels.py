@@ -258,3 +258,14 @@ def test_values_and_runs_are_compared(waggle):
     Path("older.json").write_text(json.dumps(stored))
     assert "instance duration" not in waggle("diff", "older.json", "slow").stdout
     assert "in both" in waggle("diff", "older.json", "slow", *gate, code=1).stdout
+
+
+def test_a_leader_with_too_many_backups_fails_one_while_its_predecessor_steps_down(run):
+    """The former leader releases its own backups after the new one has reached its limit."""
+    cluster = STORE | {"partitions": 1, "backup": {"store": "simulated", "latency": "4s"}}
+    pause = {"at": "3s", "fault": "broker.pause", "target": {"leaderOf": 1}, "for": "14s"}
+    times = [2] * 5 + [14] * 16 + [19]
+    steps = [backup(seconds, number) for number, seconds in enumerate(times, 1)]
+    tolerate = [{"untested": "failed-step", "reason": "there are too many backups"}]
+    result = run(cluster=cluster, faults=[pause], steps=steps, tolerate=tolerate)
+    assert result["backups"]["failed"] > 5

@@ -30,7 +30,8 @@ struct attempt {
 struct attempts {
     struct judge_deque all; /* in the order of their IDs */
     uint32_t first_open;    /* all before it are settled */
-    uint32_t holds;         /* backups for which the leader keeps files */
+    wg_node_id leader;      /* the broker that has become it last */
+    uint32_t holds;         /* backups for which it keeps files */
     wg_time crowded;        /* when there were too many last */
     wg_time snapshot_at;    /* when the leader took its last snapshot */
     uint32_t scale_commands; /* SCALE_UP that are not processed yet */
@@ -151,6 +152,9 @@ static void on_hold(struct sim_judges *b, wg_node_id node, const struct wg_claim
         (is_unclaimed || (wg_position)claim->d > (latest->valid ? latest->processed : 0))) {
         attempt->overtaken = true;
     }
+    if (node != attempts->leader) {
+        return; /* a former leader releases its own backups when it steps down */
+    }
     if (claim->b != 0 && ++attempts->holds >= MOST_AT_ONCE) {
         attempts->crowded = b->now;
     } else if (claim->b == 0 && attempts->holds > 0) {
@@ -159,8 +163,8 @@ static void on_hold(struct sim_judges *b, wg_node_id node, const struct wg_claim
 }
 
 static void on_transition(struct sim_judges *b, wg_node_id node, const struct wg_claim *claim) {
-    (void)node;
     if (claim->a == WG_ROLE_LEADER) {
+        attempts_of(b, claim->partition)->leader = node;
         attempts_of(b, claim->partition)->holds = 0;
     }
 }

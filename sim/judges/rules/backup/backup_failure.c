@@ -30,7 +30,8 @@ struct attempt {
 struct attempts {
     struct judge_deque all; /* in the order of their IDs */
     uint32_t first_open;    /* all before it are settled */
-    wg_node_id leader;      /* the broker that has become it last */
+    uint64_t term;          /* the highest in which a leader's services have started */
+    wg_node_id leader;      /* of that term */
     uint32_t holds;         /* backups for which it keeps files */
     wg_time crowded;        /* when there were too many last */
     wg_time snapshot_at;    /* when the leader took its last snapshot */
@@ -162,10 +163,13 @@ static void on_hold(struct sim_judges *b, wg_node_id node, const struct wg_claim
     }
 }
 
+/* A leader that was paused while starting its services may finish after its successor. */
 static void on_transition(struct sim_judges *b, wg_node_id node, const struct wg_claim *claim) {
-    if (claim->a == WG_ROLE_LEADER) {
-        attempts_of(b, claim->partition)->leader = node;
-        attempts_of(b, claim->partition)->holds = 0;
+    struct attempts *attempts = attempts_of(b, claim->partition);
+    if (claim->a == WG_ROLE_LEADER && claim->b >= attempts->term) {
+        attempts->term = claim->b;
+        attempts->leader = node;
+        attempts->holds = 0;
     }
 }
 

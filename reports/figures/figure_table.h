@@ -47,7 +47,7 @@ const struct wg_named_figure *wg_figure_named(const char *name);
 const char *wg_record_figure_name(enum wg_figure_kind kind);
 struct wg_figure wg_figure_read(const struct wg_named_figure *figure,
                                 const struct wg_run_result *run, const char *exporter);
-/* The same for a limit. It needs the result of a run that has just ended, not a stored one. */
+/* The same for a limit. In a stored result, only the percentiles have all that explains them. */
 struct wg_measurement wg_figure_measure(const struct wg_named_figure *figure,
                                         const struct wg_run_result *run, const char *exporter);
 /* All cases in which it is unknown, to follow "if"; or empty. */

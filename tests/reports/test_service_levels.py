@@ -144,6 +144,14 @@ def test_a_percentile_among_open_instances_is_unbounded_in_comparisons(waggle):
     assert re.search(r"20%.* unbounded", said)
 
 
+def test_a_stored_percentile_among_open_instances_has_no_value_in_a_diff(waggle):
+    for out, poison, code in ("before", "0%", 0), ("after", "20%", 1):
+        write(**waiting("1s", poison=poison), expect=[limit("instanceDurationP99", "1m")])
+        waggle("run", "s.yaml", "--seed", 1, "--out", out, code=code)
+    said = waggle("diff", "before", "after", code=1).stdout
+    assert "in the second sweep: the instance duration p99 is unknown" in said
+
+
 def test_instances_that_stay_open_do_not_look_fast(run):
     keys = waiting("1s", poison="20%") | {"exporters": ARCHIVE}
     result = run(**keys, expect=[limit("instanceDurationP99", "1h")], code=1)
@@ -269,3 +277,26 @@ def test_a_leader_with_too_many_backups_fails_one_while_its_predecessor_steps_do
     tolerate = [{"untested": "failed-step", "reason": "there are too many backups"}]
     result = run(cluster=cluster, faults=[pause], steps=steps, tolerate=tolerate)
     assert result["backups"]["failed"] > 5
+
+
+def test_a_leader_has_too_many_backups_although_its_predecessor_started_later(run, trace):
+    """The former leader is paused just before its services start."""
+    cluster = STORE | {"partitions": 1, "backup": {"store": "simulated", "latency": "4s"}}
+    pause = {"fault": "broker.pause", "target": {"leaderOf": 1}, "for": "8s"}
+    pause |= {"after": {"event": "role.leader", "delay": "15800us"}}
+    faults = [KILL | {"at": "1s", "for": "1s"}, pause]
+    steps = [backup(18, number) for number in range(1, 18)]
+    tolerate = [{"untested": "failed-step", "reason": "there are too many backups"}]
+    result = run(cluster=cluster, faults=faults, steps=steps, tolerate=tolerate)
+    assert result["backups"]["failed"] == 1
+    starts = [each for each in trace() if each["kind"] == "TRANSITION" and each["role"] == "leader"]
+    assert [each["term"] for each in starts] == [1, 3, 2]
+
+
+def test_two_faults_in_one_line_have_a_recovery_each(waggle):
+    pause = {"at": "5s", "fault": "broker.pause", "for": "1s"}
+    write(faults=[pause | {"target": {"broker": broker}} for broker in (0, 1)])
+    Path("s.yaml").write_text(json.dumps(json.loads(Path("s.yaml").read_text())))
+    waggle("run", "s.yaml", "--seed", 1, "--out", "out")
+    result = json.loads(Path("out/results.json").read_text())["runs"][0]
+    assert [each["broker"] for each in result["availability"]["recoveries"]] == [0, 1]

@@ -254,7 +254,7 @@ static struct sim_timed_fault take_fault(const struct sim_availability *all, uin
         *(struct sim_timed_fault *)judge_deque_at(&all->faults, (*next)++);
     for (; *next < all->faults.count; ++*next) {
         const struct sim_timed_fault *other = judge_deque_at(&all->faults, *next);
-        if (other->kind != fault.kind || other->line != fault.line ||
+        if (other->kind != fault.kind || other->entry != fault.entry ||
             other->span.from != fault.span.from || other->span.until != fault.span.until) {
             break;
         }

@@ -171,6 +171,16 @@ def test_the_result_has_the_lines_of_the_saved_file(drive, waggle):
     assert_replays(waggle, saved)
 
 
+def test_an_exceeded_tolerance_has_the_line_of_the_saved_file(drive):
+    entry = "{ invariant: fault-target, blame: configuration, max: 1, reason: no follower }"
+    rest = f"{RECORDER}tolerate: [{entry}]\n"
+    miss = ["inject", "{ fault: broker.kill, target: { followerOf: 1 }, for: 1s }", "for", "1s"]
+    saved = saved_by(drive(*miss, *miss, *FINISH, rest=rest, scenario=ONE_BROKER, code=3))
+    lines, violations = ["", *saved.read_text().splitlines()], run_of(saved)["violations"]
+    (exceeded,) = (each for each in violations if each["reason"] == "too-many-tolerated")
+    assert lines[exceeded["line"] - 1] == "tolerate:"
+
+
 @pytest.mark.parametrize(
     "fault",
     [

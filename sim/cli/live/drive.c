@@ -49,11 +49,19 @@ static uint32_t line_in(const char *text, const char *list, uint32_t number) {
     return line;
 }
 
+/* Both lists stand below the faults. */
+static void update_expected_lines(const struct sim_scenario *scenario, const char *text) {
+    for (uint32_t i = 0; i < scenario->expect_count; i++) {
+        scenario->expects[i].line = line_in(text, "expect", i + 1);
+    }
+    for (uint32_t i = 0; i < scenario->tolerate_count; i++) {
+        scenario->tolerates[i].line = line_in(text, "tolerate", i + 1);
+    }
+}
+
 static void save(struct live *live) {
     char *text = scenario_text(live);
-    for (uint32_t i = 0; i < live->options.scenario->expect_count; i++) {
-        live->options.scenario->expects[i].line = line_in(text, "expect", i + 1);
-    }
+    update_expected_lines(live->options.scenario, text);
     if (ftruncate(fileno(live->file), 0) != 0 || fputs(text, live->file) < 0 ||
         fflush(live->file) != 0) {
         struct sim_cluster *c = live->driver.cluster;

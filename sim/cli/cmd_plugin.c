@@ -207,7 +207,7 @@ static const struct cli_option options[] = {
     [VARY] = {"vary", 0, "NAME=VALUE,...", "Also try these values of an argument; repeatable",
               CLI_ON_SELECTION, "test, fuzz"},
     [VARY_SETTINGS] = {"vary-settings", 0, NULL,
-                       "Also vary the switches, enumerations, lists and compared texts of a Java "
+                       "Also vary the switches, enumerations, lists and compared strings of a Java "
                        "exporter",
                        CLI_ON_SELECTION, "test, fuzz"},
     [SCENARIO] = {"scenario", 0, "PATH",

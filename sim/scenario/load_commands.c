@@ -51,7 +51,7 @@ static const struct sim_field rows[] = {
      "process as its `bpmnProcessId`.",
      NULL, NULL, SIM_SHAPE_TEXT},
     {"where", sim_read_args, COMMAND(where), 0, 0, false, NULL,
-     "Texts that properties of the event's value must equal, such as `{ elementId: ship }`.", NULL,
+     "Strings that fields of the event's value must equal, such as `{ elementId: ship }`.", NULL,
      NULL, SIM_SHAPE_ARGS},
     {"nth", sim_read_count, COMMAND(nth), 1, 1000, false, NULL,
      "Which of the matching events of each element instance triggers it.", "1", NULL, 0},

@@ -215,7 +215,7 @@ static const struct sim_field top_fields[] = {
      NULL, NULL, 0},
     {"anyMoment", read_any_moment, SCENARIO(any_moment), NS(WG_SECOND), NS(MONTH), false, NULL,
      "`timers`: the seed chooses the phase of the cluster's timers and of exporters' flushes, and "
-     "the room left in each log segment. `off`: timers start with the cluster, and segments are "
+     "the free space in each log segment. `off`: timers start with the cluster, and segments are "
      "empty. With a duration that holds too, but the seed delays all faults and steps together by "
      "up to that time, and the load lasts that much longer (docs/reference/moments.md).",
      "timers", NULL, SIM_SHAPE_MOMENT},

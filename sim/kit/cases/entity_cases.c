@@ -35,7 +35,7 @@ static const struct kit_case rows[] = {
      .needs_full_load = true,
      .expected = "stores the same for equal instances, and copies unusual values unchanged",
      .limits =
-         "The case applies all [relations](sink-checks.md#the-model) to the sample log, and names "
+         "The case applies all [checks](sink-checks.md#the-model) to the sample log, and names "
          "the columns that the model cannot predict.",
      .workload = "rate: 2/s, until: 2s",
      .yaml = "contract: sampleLog\n",

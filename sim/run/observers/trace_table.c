@@ -109,7 +109,7 @@ static const struct sim_trace_row rows[SIM_TRACE_KINDS] = {
                                  {NUMBER("incarnation", A), VALUE("message", A, TEXT)}},
     [SIM_FACT_BROKER_OLD_END] = {"A process ends beside a newer one",
                                  {NUMBER("incarnation", A), WORD("cause", B, ENDS)}},
-    [SIM_FACT_DISK_REFUSED] = {"A disk has no room for a call",
+    [SIM_FACT_DISK_REFUSED] = {"A disk has no space for a call",
                                {NUMBER("file", A), WORD("call", B, DISK_CALLS), NUMBER("bytes", C),
                                 NUMBER("free_bytes", D)}},
     [SIM_FACT_OBJECT] = {"The backup store handles a call",

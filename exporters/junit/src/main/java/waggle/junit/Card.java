@@ -71,7 +71,7 @@ public final class Card {
     return add(ofChecks, "--vary", name + "=" + list.substring(1, list.length() - 1));
   }
 
-  /** Also varies the switches, enumerations, lists and compared texts of its configuration. */
+  /** Also varies the switches, enumerations, lists and compared strings of its configuration. */
   public Card varySettings() {
     return add(ofChecks, "--vary-settings");
   }

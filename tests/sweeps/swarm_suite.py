@@ -75,6 +75,13 @@ class Swarm(Case):
         self.assertRegex(self.waggle(f"{line} --print"), "jitter: 300ms.*snapshotChunkSize: 4KiB")
         self.waggle(f"{line} --shrink off --out o")
 
+    def test_slow_backups_may_fill_the_disks(self):
+        """Repeating timers write three times as much as the store takes."""
+        self.waggle("swarm --seed 3994602442209119 --shrink off --out o")
+        (run,) = self.runs("o")
+        found = [(one["reason"], one["blame"]) for one in run["violations"]]
+        self.assertEqual(found, [("disks-full", "configuration")])
+
     def test_a_run_that_reaches_its_work_limit_fails_with_its_seed(self):
         self.scenario("mine", GREEN + "maxWork: 2000\n")
         said = self.waggle("swarm scenarios/mine.yaml --seed 3 --out o", 1)

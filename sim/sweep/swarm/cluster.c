@@ -181,7 +181,9 @@ static void draw_store(struct swarm_draw *d) {
     d->is_continuous = d->version >= WG_ZEEBE_8_9 && swarm_chance(w, 40);
     swarm_open_mapping(w, "backup");
     swarm_put(w, "store", "simulated");
+    size_t before = w->out.len;
     swarm_options(w, store);
+    d->has_slow_store = strstr(text_terminate(&w->out) + before, "KiB") != nullptr;
     if (d->is_continuous) {
         swarm_put(w, "continuous", "true");
     }

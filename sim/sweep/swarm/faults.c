@@ -184,12 +184,14 @@ static void tolerate_rollover(struct swarm_draw *d) {
 }
 
 /* A disk that the load has filled stays full if it has no room for a snapshot, or if continuous
- * backups hold the log. The blame is `configuration` only if the engine could not free space. */
+ * or slow backups hold the log. The blame is `configuration` only if the engine could not free
+ * space. */
 static void tolerate_small_disks(struct swarm_draw *d) {
     static const char *const invariants[] = {"liveness", "export-at-least-once"};
     uint64_t later = d->bpmn.len > 0 ? 4 * LATER_MIB : LATER_MIB; /* its loops can multiply */
     uint64_t mib = (d->load_bytes >> 20) + d->partitions * later;
-    if (!d->has_fan_out && mib * (d->is_continuous ? 4 : 1) + RESERVED_MIB < d->disk_mib) {
+    bool is_log_held = d->is_continuous || d->has_slow_store;
+    if (!d->has_fan_out && mib * (is_log_held ? 4 : 1) + RESERVED_MIB < d->disk_mib) {
         return;
     }
     for (size_t i = 0; i < sizeof invariants / sizeof invariants[0]; i++) {

@@ -71,6 +71,7 @@ struct swarm_draw {
     uint32_t chunk_kib; /* of snapshots; 0 = the default */
     enum wg_zeebe_version version;
     bool has_version, has_store, is_continuous, distributes, has_slow_network, has_slow_transfers;
+    bool has_slow_store; /* the log can grow faster than it is uploaded */
     /* processes */
     struct swarm_process processes[SWARM_LIST_MAX];
     uint32_t process_count;

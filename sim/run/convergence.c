@@ -5,6 +5,7 @@
  * waits for what. */
 #include "sim/run/convergence.h"
 
+#include "sim/base/reasons.h"
 #include "sim/exporter_host/clock/flush_timers.h"
 #include "sim/exporter_host/refusals.h"
 #include "sim/exporter_host/clock/library_timers.h"
@@ -326,6 +327,7 @@ static wg_position unacknowledged(const struct sim_cluster *c) {
 struct owed {
     uint64_t backlog; /* when it was looked at last */
     bool shrinks;     /* it was less than the time before */
+    wg_position last, earlier_last; /* of the log, at these two times */
 };
 
 struct sim_patience {
@@ -352,7 +354,8 @@ struct sim_patience *sim_patience_new(const struct sim_cluster *c) {
     patience->jobs_completed = sim_workload_counters(c->workload).jobs_completed;
     patience->partitions = sim_must_alloc(c->partition_count * sizeof *patience->partitions);
     for (wg_partition_id p = 1; p <= c->partition_count; p++) {
-        patience->partitions[p - 1] = (struct owed){backlog(c, p), false};
+        wg_position last = sim_judges_last_position(c->judges, p);
+        patience->partitions[p - 1] = (struct owed){backlog(c, p), false, last, last};
         patience->backlog += patience->partitions[p - 1].backlog;
     }
     return patience;
@@ -368,7 +371,8 @@ static void look_at_backlog(const struct sim_cluster *c, struct sim_patience *pa
     for (wg_partition_id p = 1; p <= c->partition_count; p++) {
         struct owed *owed = &patience->partitions[p - 1];
         uint64_t left = backlog(c, p);
-        *owed = (struct owed){left, left < owed->backlog};
+        wg_position last = sim_judges_last_position(c->judges, p);
+        *owed = (struct owed){left, left < owed->backlog, last, owed->last};
         sum += left;
     }
     patience->shrinks = sum < patience->backlog;
@@ -413,7 +417,30 @@ static bool transfers_snapshot(const struct sim_cluster *c) {
     return false;
 }
 
-bool sim_patience_is_worn_out(const struct sim_cluster *c, struct sim_patience *patience) {
+static bool has_acknowledged(const struct sim_cluster *c, wg_partition_id p, wg_position last) {
+    bool has = true;
+    for (uint32_t e = 0; has && e < c->scenario->exporter_count; e++) {
+        has = !sim_judges_owes(c->judges, p, e) ||
+              sim_gauge_export(c->judges, p, e).position >= last_owed(c, p, e, last);
+    }
+    return has;
+}
+
+/* Brokers can write for a long time without clients, as when they resend commands that flow control
+ * rejects. An exporter that buffers records then always has some that are not acknowledged. */
+static bool awaits_only_new_records(const struct sim_cluster *c, const struct sim_wait_reason *why,
+                                    const struct sim_patience *patience) {
+    bool awaits = strcmp(why->id, sim_reason_name(REASON_EXPORTER_LAGS)) == 0 &&
+                  patience->partitions[why->partition - 1].earlier_last <
+                      sim_judges_last_position(c->judges, why->partition);
+    for (wg_partition_id p = 1; awaits && p <= sim_cluster_partitions(c); p++) {
+        awaits = has_acknowledged(c, p, patience->partitions[p - 1].earlier_last);
+    }
+    return awaits;
+}
+
+bool sim_patience_is_worn_out(const struct sim_cluster *c, const struct sim_wait_reason *why,
+                              struct sim_patience *patience) {
     if (c->now >= patience->look_at) {
         look_at_backlog(c, patience);
     }
@@ -428,7 +455,8 @@ bool sim_patience_is_worn_out(const struct sim_cluster *c, struct sim_patience *
         patience->had_room = true;
         patience->ends = c->now + ROOM_AGAIN;
     }
-    if (c->now >= patience->ends && patience->shrinks && c->now < patience->ends_for_good) {
+    if (c->now >= patience->ends && c->now < patience->ends_for_good &&
+        (patience->shrinks || awaits_only_new_records(c, why, patience))) {
         patience->ends += BACKLOG_LOOK;
     }
     /* How long workers stay after their last work is not up to the engine, and their polls write

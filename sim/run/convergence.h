@@ -38,7 +38,8 @@ struct sim_patience *sim_patience_new(const struct sim_cluster *c);
 void sim_patience_free(struct sim_patience *patience);
 /* Asked now and then. Who works through what is owed has not failed yet, nor who has got room again
  * just now; that counts once. */
-bool sim_patience_is_worn_out(const struct sim_cluster *c, struct sim_patience *patience);
+bool sim_patience_is_worn_out(const struct sim_cluster *c, const struct sim_wait_reason *why,
+                              struct sim_patience *patience);
 /* Notes that the cluster has no work left, and that only a service keeps the run waiting. */
 void sim_patience_note_rest(const struct sim_cluster *c, struct sim_patience *patience);
 /* If so, what disturbs the cluster now is new, such as an election on a slow network. */

@@ -392,7 +392,7 @@ static bool finish_scenario(struct sim_cluster *c) {
     struct sim_patience *patience = sim_patience_new(c);
     bool continues = true;
     while (continues && !ends_scenario(c)) {
-        if (sim_has_work_left(c, &why) && sim_patience_is_worn_out(c, patience)) {
+        if (sim_has_work_left(c, &why) && sim_patience_is_worn_out(c, &why, patience)) {
             sim_end_scenario(c);
             sim_delays_await_rest(c->delays);
             sim_proxies_note_progress(c->port); /* the second wait gets its own real time */
@@ -409,7 +409,7 @@ static bool is_hopeless(struct sim_cluster *c, const struct sim_wait_reason *why
     if (strcmp(why->id, "service-unsettled") == 0) { /* which limits itself */
         sim_patience_note_rest(c, patience);
     }
-    return sim_patience_is_worn_out(c, patience) && !sim_patience_saw_recent_rest(c, patience);
+    return sim_patience_is_worn_out(c, why, patience) && !sim_patience_saw_recent_rest(c, patience);
 }
 
 /* Waits until everything has converged, or for as long as there is hope. Returns whether it has. */

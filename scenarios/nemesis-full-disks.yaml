@@ -1,7 +1,7 @@
 # Question: do all invariants hold when a stalled exporter fills the disks, under many random faults?
 #
-# Exporting is soft-paused before anybody has acknowledged anything. Then one exporter stops for a minute and
-# a half, so that nothing is compacted: small disks pass both watermarks, while faults of any strength come.
+# Exporting is soft-paused before anybody has acknowledged anything. Then one exporter stops for two
+# minutes, so that nothing is compacted: small disks pass both watermarks, while faults of any strength come.
 # One run in a hundred ends in a trap that only larger disks open: both followers are full and have forgotten the
 # exporters' positions, which a new leader tells them only after they have stored its first entry.
 apiVersion: waggle/v1alpha1
@@ -22,7 +22,7 @@ anyMoment: off
 workload:
   - { process: one-task, rate: 3/s, until: 4m, failures: 2%, variables: 8KiB }
 exporters:
-  - { id: stops, type: faulty, args: { mode: never-acks, from: 30s, mendAfter: 120s } }
+  - { id: stops, type: faulty, args: { mode: never-acks, mendAfter: 120s } }
   - { id: bulky, type: recorder, args: { bulk: { size: 500, delay: 20 } }, sink: { latency: 5ms } }
 steps:
   - { at: 0s, do: softPauseExporting }

@@ -77,8 +77,10 @@ static int32_t open(void *instance) {
         return result;
     }
     int64_t left = faulty_until_mended(faulty);
-    faulty->bulk.hold = holds(faulty) && left != 0;
-    if (faulty->bulk.hold && left != FAULTY_NEVER) {
+    bool will_hold = holds(faulty) && left != 0;
+    faulty->holds_later = will_hold && faulty_awaits_start(faulty);
+    faulty->bulk.hold = will_hold && !faulty->holds_later;
+    if (will_hold && left != FAULTY_NEVER) {
         /* Without a timer, what was flushed before would wait for the next record. */
         return arm_mend(faulty, left);
     }
@@ -98,6 +100,9 @@ static int32_t answer(struct faulty *faulty, int64_t position) {
 
 static int32_t export_record(void *instance, const struct wg_exporter_record *record) {
     struct faulty *faulty = instance;
+    if (faulty->holds_later && !faulty_awaits_start(faulty)) {
+        faulty->bulk.hold = true;
+    }
     faulty_enter(faulty, FAULTY_EXPORT, record->position);
     int32_t result = faulty_misbehave(faulty);
     if (result == WG_EXPORTER_OK) {
@@ -122,7 +127,7 @@ static int32_t mend(struct faulty *faulty) {
     if (left > 0) {
         return arm_mend(faulty, left);
     }
-    faulty->bulk.hold = false;
+    faulty->bulk.hold = faulty->holds_later = false;
     exporter_bulk_acknowledge(&faulty->bulk);
     return WG_EXPORTER_OK;
 }

@@ -28,6 +28,10 @@ int64_t faulty_until_mended(const struct faulty *faulty) {
     return left > 0 ? left : 0;
 }
 
+bool faulty_awaits_start(const struct faulty *faulty) {
+    return faulty->from_ns > 0 && since_start(faulty) < faulty->from_ns;
+}
+
 static bool on_partition(const struct faulty *faulty) {
     int32_t partition = faulty->host->partition_id(faulty->ctx);
     if (faulty->partitions == 0) {

@@ -79,6 +79,7 @@ struct faulty {
     int64_t calls[FAULTY_PLACES];
     bool strikes; /* in the call going on */
     int64_t waits_for; /* pending: position of the record */
+    bool holds_later;  /* it withholds acknowledgements once `from` has come */
     bool late_armed;   /* acks-late: the timer runs */
     char *held; /* reorders: the document that waits for its successor */
     uint64_t held_len;
@@ -91,6 +92,7 @@ int32_t faulty_configure(struct faulty *faulty);
 /* faulty_deeds.c */
 /* Nanoseconds until the fault ends; 0 = it is over, FAULTY_NEVER. */
 int64_t faulty_until_mended(const struct faulty *faulty);
+bool faulty_awaits_start(const struct faulty *faulty);
 /* Counts the call and decides whether the habit strikes in it; `position` -1 = no record. */
 void faulty_enter(struct faulty *faulty, enum faulty_place place, int64_t position);
 /* Does the deed of the call if it strikes. Not OK: the call ends with that. */

@@ -38,7 +38,7 @@ static const char failure_modes[] =
     "fails, in: timer, from: 10s, mendAfter: 30s|slow, delay: 1ms|"
     "slow, delay: 2s, chance: 1, mendAfter: 1m|pending, delay: 5ms, chance: 50|"
     "pending, delay: 10ms, value: 1, chance: 1, mendAfter: 1m|acks-late, delay: 2s|"
-    "never-acks, from: 10s, mendAfter: 40s|acks-in-close, mendAfter: 30s|acks-twice|"
+    "never-acks, mendAfter: 40s|acks-in-close, mendAfter: 30s|acks-twice|"
     "fails, in: close, mendAfter: 2m|"
     "acks-backwards|doubles|reorders|drops-at-close|timer-zero, mendAfter: 5s|timer-huge|"
     "metadata, bytes: 1, mendAfter: 2m|metadata, bytes: 64, mendAfter: 2m|"

@@ -33,7 +33,7 @@ exporters:
   - { id: bulky, type: recorder, args: { bulk: { size: 100, delay: 1 } }, sink: { latency: 5ms } }
   - { id: moved, type: recorder }
   - { id: fails, type: faulty, args: { mode: fails, in: export, nth: 20, times: 0, chance: 3, partitions: [1],
-      filter: { recordTypes: [COMMAND, COMMAND_REJECTION] } } }
+      from: 2s, filter: { recordTypes: [COMMAND, COMMAND_REJECTION] } } }
 steps:
   - { at: 20s, do: disableExporter, exporter: moved }
   - { at: 40s, do: takeSnapshot, target: { leaderOf: 1 }, partition: 1 }

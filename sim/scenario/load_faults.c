@@ -10,6 +10,7 @@
 #include "sim/scenario/loader.h"
 #include "sim/scenario/time_range.h"
 #include "sim/scenario/writer.h"
+#include "sim/world/spec/step_table.h"
 #include "sim/world/spec/trigger_table.h"
 
 #include <string.h>

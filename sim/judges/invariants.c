@@ -16,7 +16,7 @@ static const struct sim_invariant found_by_run[] = {
      "no job is waiting for a worker, and every exporter has stored all records durably and "
      "acknowledged them. A run also waits for a flush that is up to an hour away. "
      "The limit grows, up to 2 h, while workers keep completing jobs, a "
-     "snapshot transfer advances, or an exporter keeps up with a growing log. "
+     "snapshot transfer advances, or all exporters keep up with a growing log. "
      "With `heal: coreFirst`, a healed majority first makes progress without the other brokers. "
      "The message names the component that is not making progress. A "
      "built-in search exporter fails a call only because of a fault or a limit.",

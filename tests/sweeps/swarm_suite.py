@@ -76,7 +76,7 @@ class Swarm(Case):
         self.waggle(f"{line} --shrink off --out o")
 
     def test_slow_backups_may_fill_the_disks(self):
-        """Repeating timers write three times as much as the store takes."""
+        """The log of this seed grows faster than the store takes uploads."""
         self.waggle("swarm --seed 3994602442209119 --shrink off --out o")
         (run,) = self.runs("o")
         found = [(one["reason"], one["blame"]) for one in run["violations"]]

@@ -52,7 +52,10 @@ def execute(*command, code=None, variables=None, **options):
     options["env"] = {**options.get("env", os.environ), **(variables or {})}
     if "input" not in options:
         options.setdefault("stdin", subprocess.DEVNULL)
-    done = subprocess.run(words, capture_output=True, errors="replace", check=False, **options)
+    errors = None if isinstance(options.get("input"), bytes) else "replace"
+    done = subprocess.run(words, capture_output=True, errors=errors, check=False, **options)
+    if errors is None:
+        done.stdout, done.stderr = (str(it, errors="replace") for it in (done.stdout, done.stderr))
     codes = code if isinstance(code, tuple) else (code,)
     assert code is None or done.returncode in codes, (
         f"{shlex.join(words)}: exit code {done.returncode}, not {code}\n"

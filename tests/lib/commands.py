@@ -95,7 +95,8 @@ def said(*words, **options):
 
 def report(*words, **options):
     """What a command prints with `--format json`."""
-    return json.loads(waggle(*words, "--format", "json", **options).stdout)
+    end = words.index("--") if "--" in words else len(words)  # a program's own words come last
+    return json.loads(waggle(*words[:end], "--format", "json", *words[end:], **options).stdout)
 
 
 def run_result(scenario, *words, seed=1, **options):

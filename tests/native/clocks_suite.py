@@ -2,17 +2,31 @@
 
 The tests count attempts and virtual time. Their waits are far longer than a test may take."""
 
+import unittest
+from pathlib import Path
+
+import cases
 import pytest
-from bench import built
+from commands import report, said, waggle
 from guided_suite import JOB
-from native_evidence_suite import BOTH, BRIEF, HERE, Native
-from threads_suite import program, worker
+from plugins import (
+    BOTH,
+    BRIEF,
+    HERE,
+    built,
+    new_path,
+    program,
+    run_with,
+    scenario,
+    waiting,
+    worker,
+)
 
 pytestmark = pytest.mark.slow
 
 WAITS = HERE / "clock_waits.c"
-WAYS = ["sleeping", "event_loop", "relative_timerfd", "periodic_timerfd", "timer_thread"]
-WAYS += ["socket_timeout", "signal_timeout"]
+# An event loop and a relative timerfd have tests of their own.
+WAYS = ["sleeping", "periodic_timerfd", "timer_thread", "socket_timeout", "signal_timeout"]
 IN_SERVICE = "args: { url: '${sink.url}' }, sink: { service: it }"
 OUTAGE = """services: [{ id: it, type: topic }]
 faults: [{ at: 2s, fault: service.error, for: 60s }]
@@ -25,51 +39,41 @@ TICKS = ("-DWAY=counted_ticks", "-DTICK_US=1000", "-DMS=1000000", "-DCANCELS")
 RARE_TIMER = "-DTICK_NS=5000000000"
 
 
-def waiting(way, ms, *flags):
-    return worker(WAITS, f"-DWAY={way}", f"-DMS={ms}", *flags)
-
-
 def checking(name, *flags):
-    return built(HERE / "with_snippet.c", "-w", WAITS, f"-DCHECK={name}", *flags)
+    return built("with_snippet.c", WAITS, f"-DCHECK={name}", *flags)
 
 
-class Clocks(Native):
-    def run_with(self, code, exporter, more="", *words, **cluster):
-        path = self.scenario(exporter, more, **cluster)
-        return self.json(code, "run", path, "--seed", "1", *BRIEF, *words)["runs"][0]
-
-    def first_acknowledgement(self, exporter):
-        """In virtual seconds."""
-        trace = self.waggle(0, "replay", self.scenario(exporter), "--seed", "1", "--trace").stdout
-        lines = trace.splitlines()
-        first = next(each for each in lines if " EXPORTER_POSITION " in each and " -1 " not in each)
-        return float(first[1 : first.index("]")])
+def first_acknowledgement(exporter):
+    """In virtual seconds."""
+    lines = waggle("replay", scenario(exporter), "--seed", "1", "--trace").stdout.splitlines()
+    first = next(each for each in lines if " EXPORTER_POSITION " in each and " -1 " not in each)
+    return float(first[1 : first.index("]")])
 
 
-class Following(Clocks):
+class Following(unittest.TestCase):
     def test_each_way_to_wait_retries_at_its_own_pace(self):
         """The outage ends between two attempts, so no race decides which of them succeeds."""
         outage = OUTAGE.replace("for: 60s", "for: 59s") % (19, 21)
         for way in WAYS:
-            with self.subTest(way):
-                self.run_with(0, f"path: {waiting(way, 3000)}, {IN_SERVICE}", outage)
+            with cases.part(way):
+                run_with(0, f"path: {waiting(way, 3000)}, {IN_SERVICE}", outage)
 
     def test_an_idle_connection_with_a_timeout_does_not_stop_the_clock(self):
         plugin = waiting("event_loop", 3000, "-DFIRST=open_idle_connection")
-        self.run_with(0, f"path: {plugin}, {IN_SERVICE}", OUTAGE % (19, 21))
+        run_with(0, f"path: {plugin}, {IN_SERVICE}", OUTAGE % (19, 21))
 
     def test_many_attempts_between_two_calls(self):
         plugin = waiting("event_loop", 100)
-        self.run_with(0, f"path: {plugin}, {IN_SERVICE}", OUTAGE % (590, 610))
+        run_with(0, f"path: {plugin}, {IN_SERVICE}", OUTAGE % (590, 610))
 
     def test_each_broker_follows_on_its_own(self):
         exporter = f"path: {waiting('relative_timerfd', 3000)}, {IN_SERVICE}"
-        self.run_with(0, exporter, OUTAGE % (57, 63), cluster=f"{THREE}, partitions: 3")
+        run_with(0, exporter, OUTAGE % (57, 63), cluster=f"{THREE}, partitions: 3")
 
     def test_a_minute_takes_a_virtual_minute(self):
         for way in "relative_timerfd", "timer_thread", "counted_ticks":
-            with self.subTest(way):
-                at = self.first_acknowledgement(f"path: {waiting(way, 60000, '-DONCE')}")
+            with cases.part(way):
+                at = first_acknowledgement(f"path: {waiting(way, 60000, '-DONCE')}")
                 self.assertIn(round(at), range(58, 66))
 
     def test_a_late_retry_is_awaited_in_virtual_time(self):
@@ -78,44 +82,44 @@ class Following(Clocks):
 faults: [{ at: 2s, fault: service.error, for: 570s }]
 tolerate: [{ untested: missing-load, reason: the worker retries without new records }]
 expect: [{ that: figure, name: exportingRecoveryAfterEnd, min: 440s, max: 470s }]"""
-        self.run_with(0, f"path: {waiting('doubling', 1000)}, {IN_SERVICE}", outage)
+        run_with(0, f"path: {waiting('doubling', 1000)}, {IN_SERVICE}", outage)
 
     def test_a_run_waits_for_a_thread_that_flushes_rarely(self):
         plugin = waiting("event_loop", 3300000, "-DCANCELS", RARE_TIMER)
-        self.run_with(0, f"path: {plugin}", "verify: brief")
+        run_with(0, f"path: {plugin}")
 
     def test_a_run_waits_for_a_timer_that_checks_the_age_of_its_batch(self):
         plugin = worker("-DMS=1", "-DAGE_MS=2700000", RARE_TIMER)
-        self.run_with(0, f"path: {plugin}", "verify: brief")
+        run_with(0, f"path: {plugin}")
 
     def test_the_timers_of_a_program(self):
         unseen = "tolerate: [{ untested: unchecked-output, reason: a program has no sink here }]"
         for way in "periodic_timerfd", "timer_thread":
             command = program(WAITS, f"-DWAY={way}", "-DMS=60000")
             keys = f"type: stdio, command: [{command}], sink: {{ reconnectLimit: 0s }}"
-            self.run_with(0, keys, unseen)
+            run_with(0, keys, unseen)
 
     def test_a_clock_follows_without_threads_and_never_goes_backwards(self):
         faults = "faults: [{ at: 6s, fault: broker.kill, target: { leaderOf: 1 }, for: 2s }]"
-        for i, keys in enumerate(BOTH):
-            notes = self.folder.parent / f"{self.folder.name[-8:]}-{i}"
+        for keys in BOTH:
+            notes = new_path("notes")
             plugin = checking("one_sleep", f'-DNOTES="{notes}"')
-            self.run_with(0, f"path: {plugin}{keys}", faults, cluster=THREE)
+            run_with(0, f"path: {plugin}{keys}", faults, cluster=THREE, until=10)
             times = [int(each) for each in notes.read_text().split()]
             self.assertEqual(times, sorted(times))
             self.assertGreater(times[-1] - times[0], 120000 + 7000, "a sleep, and the workload")
 
 
-class InCalls(Clocks):
+class InCalls(unittest.TestCase):
     def holds(self, check):
         for keys in BOTH:
-            with self.subTest(keys):
-                self.run_with(0, f"path: {checking(check)}{keys}", "", "--run-timeout", "40s")
+            with cases.part(keys):
+                run_with(0, f"path: {checking(check)}{keys}", "", "--run-timeout", "40s")
 
     def test_short_sleeps_end_before_a_long_timeout(self):
         self.holds("short_sleeps_end_first")
-        (self.folder / "one.life").write_text(f"waggle-life 1\n{JOB}")
-        self.json(0, "fuzz", checking("short_sleeps_end_first"), "--replay", "one.life", *BRIEF)
+        Path("one.life").write_text(f"waggle-life 1\n{JOB}")
+        report("fuzz", checking("short_sleeps_end_first"), "--replay", "one.life", *BRIEF)
 
     def test_timers_fire_and_their_threads_have_the_same_clock(self):
         self.holds("timers_fire")
@@ -147,38 +151,38 @@ class InCalls(Clocks):
         self.holds("one_wake_up_is_outstanding")
 
 
-class Behind(Clocks):
+class Behind(unittest.TestCase):
     @pytest.mark.details
     def test_a_wait_that_cannot_be_followed_is_a_gap_and_misses_no_limit(self):
         exporter = f"path: {waiting('raw_sleep', 1000)}, {IN_SERVICE}"
-        words = ("run", self.scenario(exporter, OUTAGE % (59, 61)), "--seed", "1", "--out", "out")
-        said = self.rows(4, *words, "--keep-storage")
-        self.assertIn("its clock fell behind virtual time in nanosleep", said)
-        self.assertIn("to complete it, wait with `poll`", said)
-        self.assertNotRegex(said, r"\d (s|min) (behind|after the end)")
-        (answers,) = self.folder.rglob("answers.bin")
-        (run,) = self.json(4, "replay", "s.yaml", "--seed", "1", "--answers", answers)["runs"]
+        words = ("run", scenario(exporter, OUTAGE % (59, 61)), "--seed", "1", "--out", "out")
+        text = said(*words, "--keep-storage", code=4)
+        self.assertIn("its clock fell behind virtual time in nanosleep", text)
+        self.assertIn("to complete it, wait with `poll`", text)
+        self.assertNotRegex(text, r"\d (s|min) (behind|after the end)")
+        (answers,) = Path().rglob("answers.bin")
+        (run,) = report("replay", "s.yaml", "--seed", "1", "--answers", answers, code=4)["runs"]
         self.assertEqual(run["violations"], [])
         self.assertIn("in nanosleep", str(run["not_checked"]))
 
     def test_a_thread_that_ticks_too_often_is_not_stuck(self):
-        run = self.run_with(4, f"path: {worker(WAITS, *TICKS)}, sink: {{ reconnectLimit: 0s }}")
+        run = run_with(4, f"path: {worker(WAITS, *TICKS)}, sink: {{ reconnectLimit: 0s }}")
         self.assertEqual(run["violations"], [])
         self.assertIn("in usleep, because its threads wake too often", str(run["not_checked"]))
 
     @pytest.mark.details
     def test_the_card_and_the_fuzzer_have_the_gap_too(self):
         plugin = waiting("raw_sleep", 200, "-DFIRST=each_wait", "-DCANCELS")
-        scenario = self.scenario(f"path: {plugin}, sink: {{ reconnectLimit: 0s }}")
-        (self.folder / "one.life").write_text(f"waggle-life 1\n{JOB}")
-        said = self.rows(4, "test", scenario, "--only", "steady", "--no-code-coverage")
-        self.assertIn("its clock fell behind virtual time in nanosleep", said)
-        said = self.rows(4, "fuzz", scenario, "--replay", "one.life", "--leaks", "ignore")
-        self.assertNotRegex(said, "contradict|consistent records")
-        self.assertIn("its clock fell behind virtual time in nanosleep", said)
+        path = scenario(f"path: {plugin}, sink: {{ reconnectLimit: 0s }}")
+        Path("one.life").write_text(f"waggle-life 1\n{JOB}")
+        text = said("test", path, "--only", "steady", "--no-code-coverage", code=4)
+        self.assertIn("its clock fell behind virtual time in nanosleep", text)
+        text = said("fuzz", path, "--replay", "one.life", "--leaks", "ignore", code=4)
+        self.assertNotRegex(text, "contradict|consistent records")
+        self.assertIn("its clock fell behind virtual time in nanosleep", text)
 
     def test_no_flush_interval_is_measured(self):
-        run = self.run_with(4, f"path: {waiting('raw_sleep', 200, '-DCANCELS')}", "verify: brief")
+        run = run_with(4, f"path: {waiting('raw_sleep', 200, '-DCANCELS')}")
         self.assertNotIn("exporter.flushIntervalSeconds", run["counters"])
 
     def test_a_queue_that_fills_in_the_reference_run_is_no_failure(self):
@@ -186,11 +190,11 @@ class Behind(Clocks):
         files = "cat ${run.folder}/*.ndjson"
         sink = f"sink: {{ reconnectLimit: 0s, contents: '{files}', state: '{files} | sort -u' }}"
         exporter = f"path: {plugin}, args: {{ folder: '${{run.folder}}' }}, {sink}"
-        run = self.run_with(4, exporter, "verify: brief")
+        run = run_with(4, exporter)
         self.assertEqual(run["violations"], [])
         self.assertIn("did not finish while its clock was behind", str(run["not_checked"]))
 
     def test_a_thread_whose_clock_has_followed_is_stuck(self):
         plugin = waiting("counted_ticks", 10**9, "-DTICK_US=900000", "-DCANCELS")
-        run = self.run_with(1, f"path: {plugin}")
+        run = run_with(1, f"path: {plugin}")
         self.assertEqual(run["violations"][0]["reason"], "never-acknowledges")

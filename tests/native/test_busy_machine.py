@@ -7,9 +7,10 @@ import resource
 import subprocess
 
 import pytest
+from commands import waggle
 from guided_suite import FILES
+from plugins import SMOKE, worker
 from test_event_loops import LIBRARIES, plugin, scenario
-from threads_suite import SMOKE, worker
 
 pytestmark = pytest.mark.slow
 
@@ -37,7 +38,7 @@ def competition(seconds=0):
             each.wait()
 
 
-def traced(name, folder):
+def traced(name):
     """The words for a plugin. A run's folder among its arguments makes Waggle trace it."""
     if name == "worker":
         return (worker("-DMS=900", "-DIDLE_MS=59000"), *FILES)
@@ -47,17 +48,17 @@ def traced(name, folder):
         "args": {"url": "${sink.url}/?onConflict=ignore", "folder": "${run.folder}"},
         "sink": {"service": "events"},
     }
-    return (scenario(folder, plugin(name), exporters=[exporter]),)
+    return (scenario(plugin(name), exporters=[exporter]),)
 
 
-def processor_seconds(waggle, *words):
+def processor_seconds(*words):
     before = resource.getrusage(resource.RUSAGE_CHILDREN)
     waggle(*words)
     after = resource.getrusage(resource.RUSAGE_CHILDREN)
     return after.ru_utime + after.ru_stime - before.ru_utime - before.ru_stime
 
 
-def test_a_worker_that_rarely_gets_a_processor_makes_each_attempt(waggle, tmp_path):
+def test_a_worker_that_rarely_gets_a_processor_makes_each_attempt():
     """Its low priority stands for a longer queue."""
     path = worker("-DMS=3000", "-DIDLE_MS=59000", "-DFIRST=lower_priority")
     args = {"url": "${sink.url}", "folder": "${run.folder}"}
@@ -69,18 +70,17 @@ def test_a_worker_that_rarely_gets_a_processor_makes_each_attempt(waggle, tmp_pa
         "workload": [{"process": "one-task", "rate": "15/m", "until": "40s"}],
         "faults": [{"at": "5s", "fault": "service.error", "for": "30s"}],
         "expect": [{**attempts, "min": 9, "max": 11}],
-        "verify": "brief",
     }
     with competition(3):
-        waggle("run", scenario(tmp_path, path, **keys), "--seed", 1, "--shrink", "off")
+        waggle("run", scenario(path, **keys), "--seed", 1, "--shrink", "off")
 
 
 @pytest.mark.campaign  # it keeps a processor busy for minutes; CI has the test above
 @pytest.mark.parametrize("name", ["worker", *LIBRARIES])
-def test_ten_smoke_tests_pass_in_twice_their_processor_time(waggle, tmp_path, name):
-    words = ("test", *traced(name, tmp_path), *SMOKE)
-    idle = processor_seconds(waggle, *words)
+def test_ten_smoke_tests_pass_in_twice_their_processor_time(name):
+    words = ("test", *traced(name), *SMOKE)
+    idle = processor_seconds(*words)
     with competition():
-        busy = [processor_seconds(waggle, *words) for _ in range(10)]
+        busy = [processor_seconds(*words) for _ in range(10)]
     print(f"idle {idle:.2f} s, busy", *(f"{each:.2f}" for each in busy))
     assert sum(busy) / len(busy) <= 2 * idle

@@ -2,48 +2,43 @@
 
 import functools
 import http.server
-import json
 import signal
 import subprocess
 import threading
 import urllib.request
 
 import pytest
-from bench import WAGGLE
-from native_evidence_suite import built
-from threads_suite import worker
+from built import WAGGLE
+from commands import ONE_BROKER, said, waggle, write_scenario
+from plugins import built, worker
 
 pytestmark = pytest.mark.slow
 
 LIBRARIES = {"epoll": (), "libuv": ("-luv",), "libcurl": ("-lcurl",)}
-each_loop = pytest.mark.parametrize("loop", LIBRARIES)
+OTHER_LOOPS = [pytest.param(name, marks=pytest.mark.campaign) for name in ("libuv", "libcurl")]
 TWINS = {  # the case that each bug fails, and words of its finding
     "ignores_error": ("sink-down", "not in its sink"),
     "no_timeout": ("service-silent", "no timeout"),
 }
-ONE_BROKER = {"brokers": 1, "partitions": 1, "replicationFactor": 1}
 
 
 def plugin(loop, bug="none", *flags):
     return built(f"loops/on_{loop}.c", f"-DBUG={bug}", *flags, *LIBRARIES[loop])
 
 
-def scenario(folder, path, url="${sink.url}/?onConflict=ignore", sink=None, **keys):
-    exporter = {"id": "mine", "path": str(path), "args": {"url": url}}
-    content = {
-        "apiVersion": "waggle/v1alpha1",
-        "name": "loop",
+def scenario(path, url="${sink.url}/?onConflict=ignore", sink=None, **keys):
+    exporter = {"id": "mine", "path": path, "args": {"url": url}}
+    usual = {
         "cluster": ONE_BROKER,
-        "workload": [{"process": "one-task", "rate": "2/s", "until": "45s"}],
+        "workload": [{"process": "one-task", "rate": "1/s", "until": "40s"}],
         "exporters": [{**exporter, "sink": sink or {"service": "events"}}],
+        "verify": "brief",
         **({} if sink else {"services": [{"id": "events", "type": "table"}]}),
-        **keys,
     }
-    (folder / "loop.yaml").write_text(json.dumps(content))
-    return folder / "loop.yaml"
+    return write_scenario(usual, small=False, **keys)
 
 
-@pytest.fixture(params=["idle", "loaded"])
+@pytest.fixture(params=["idle", pytest.param("loaded", marks=pytest.mark.campaign)])
 def load(request):
     count = 4 if request.param == "loaded" else 0
     busy = [subprocess.Popen(["sh", "-c", "while :; do :; done"]) for _ in range(count)]
@@ -53,31 +48,31 @@ def load(request):
         process.wait()
 
 
-@each_loop
+@pytest.mark.parametrize("loop", LIBRARIES)
 @pytest.mark.usefixtures("load")
-def test_it_tries_once_in_each_second_of_an_outage(waggle, tmp_path, loop):
+def test_it_tries_once_in_each_second_of_an_outage(loop):
     attempts = {"that": "service", "service": "events", "figure": "failedRequests"}
     recovery = {"that": "figure", "name": "exportingRecoveryAfterEnd", "max": "2s"}
     outage = {"at": "5s", "fault": "service.error", "for": "30s"}
     limits = [{**attempts, "min": 29, "max": 30}, recovery]
     large = "-DBATCH_BYTES=4000000"  # so that one request takes the whole backlog
-    path = scenario(tmp_path, plugin(loop, "none", large), faults=[outage], expect=limits)
+    path = scenario(plugin(loop, "none", large), faults=[outage], expect=limits)
     waggle("run", path, "--seed", 1, "--shrink", "off")
 
 
-@each_loop
+@pytest.mark.parametrize("loop", LIBRARIES)
 @pytest.mark.costly
-def test_it_passes_the_quick_card(waggle, tmp_path, loop):
-    waggle("test", scenario(tmp_path, plugin(loop)), "--quick", "--no-code-coverage")
+def test_it_passes_the_quick_card(loop):
+    waggle("test", scenario(plugin(loop)), "--quick", "--no-code-coverage")
 
 
-@each_loop
+@pytest.mark.parametrize("loop", ["epoll", *OTHER_LOOPS])
 @pytest.mark.parametrize("bug", TWINS)
-def test_its_broken_twin_fails(waggle, tmp_path, loop, bug):
+def test_its_broken_twin_fails(loop, bug):
     case, words = TWINS[bug]
-    path = scenario(tmp_path, plugin(loop, bug))
+    path = scenario(plugin(loop, bug))
     brief = ("--quick", "--only", case, "--shrink", "off", "--no-code-coverage")
-    assert words in " ".join(waggle("test", path, *brief, code=1).stdout.split())
+    assert words in said("test", path, *brief, code=1)
 
 
 class Counter(http.server.BaseHTTPRequestHandler):
@@ -100,10 +95,9 @@ def server():
         counting.shutdown()
 
 
-def reports_rarely(folder, server, partitions, *flags, ms=20000):
+def reports_rarely(server, partitions, *flags, ms=20000):
     """Posts each record at once, but acknowledges only every `ms`, by its own clock."""
     return scenario(
-        folder,
         worker(f"-DREPORT_MS={ms}", *flags),
         "${sink.url}",
         {"url": f"http://127.0.0.1:{server.server_port}", "reconnectLimit": "0s"},
@@ -111,25 +105,24 @@ def reports_rarely(folder, server, partitions, *flags, ms=20000):
         workload=[{"process": "one-task", "rate": "1/s", "until": "15s", "trickle": "4s"}],
         expect=[{"that": "figure", "name": "catchUp", "max": "60s"}],
         tolerate=[{"untested": "unchecked-output", "reason": "the server only counts"}],
-        verify="brief",
     )
 
 
 @pytest.mark.parametrize("setup", [(2,), (1, "-DPINGS")], ids=["stores", "pings-alone"])
-def test_a_worker_that_acknowledges_rarely_passes(waggle, tmp_path, server, setup):
-    waggle("run", reports_rarely(tmp_path, server, *setup), "--seed", 1, "--shrink", "off")
+def test_a_worker_that_acknowledges_rarely_passes(server, setup):
+    waggle("run", reports_rarely(server, *setup), "--seed", 1, "--shrink", "off")
 
 
-def test_a_clock_that_is_held_for_a_lease_is_a_gap(waggle, tmp_path, server):
-    path = reports_rarely(tmp_path, server, 2, "-DPINGS", ms=180000)  # long after the load
-    said = waggle("run", path, "--seed", 1, "--shrink", "off", code=4).stdout
-    assert "as if it waited for a lease" in " ".join(said.split())
+def test_a_clock_that_is_held_for_a_lease_is_a_gap(server):
+    path = reports_rarely(server, 2, "-DPINGS", ms=180000)  # long after the load
+    assert "as if it waited for a lease" in said(
+        "run", path, "--seed", 1, "--shrink", "off", code=4
+    )
 
 
-def test_a_worker_that_polls_and_never_acknowledges_is_stuck(waggle, tmp_path, server):
-    path = reports_rarely(tmp_path, server, 2, "-DPINGS", ms=10**12)
-    said = waggle("run", path, "--seed", 1, "--shrink", "off", code=1).stdout
-    assert "never-acknowledges" in said
+def test_a_worker_that_polls_and_never_acknowledges_is_stuck(server):
+    path = reports_rarely(server, 2, "-DPINGS", ms=10**12)
+    assert "never-acknowledges" in said("run", path, "--seed", 1, "--shrink", "off", code=1)
     assert server.requests < 4000
 
 
@@ -139,13 +132,13 @@ def ask(address, route, body):
 
 
 @pytest.mark.parametrize("fault", ["sink.down", "tcp.refuse"])
-def test_no_request_of_any_broker_passes_an_outage(tmp_path, server, fault):
+def test_no_request_of_any_broker_passes_an_outage(server, fault):
     sink = {"proxy": f"127.0.0.1:{server.server_port}"}
     cluster = {"brokers": 3, "partitions": 3, "replicationFactor": 3}
     url = "http://${sink.host}:${sink.port}/"
-    path = scenario(tmp_path, plugin("epoll"), url, sink, cluster=cluster)
+    path = scenario(plugin("epoll"), url, sink, cluster=cluster)
     words = [WAGGLE, "live-api", path, "--seed", "1"]
-    with subprocess.Popen(words, stdout=subprocess.PIPE, text=True, cwd=tmp_path) as live:
+    with subprocess.Popen(words, stdout=subprocess.PIPE, text=True) as live:
         try:
             address = next(word for word in live.stdout.readline().split() if "http://" in word)
             post = functools.partial(ask, address.split("/waggle")[0].rstrip("/.,;"))

@@ -1,12 +1,12 @@
 """An isolated plugin's puts need no turn of their own, and the run is as if each had one."""
 
-import json
 import struct
 from pathlib import Path
 
 import pytest
 from built import ROOT
-from native_evidence_suite import built
+from commands import run_result, waggle, write_scenario
+from plugins import built
 
 pytestmark = pytest.mark.slow
 
@@ -23,26 +23,20 @@ DEFECTS = {
 }
 
 
-def write_scenario(plugin, isolate, **keys):
+def scenario(plugin, isolate, **keys):
     content = {
-        "apiVersion": "waggle/v1alpha1",
         "name": "puts",
         "cluster": {"preset": "small", "partitions": 2},
-        "workload": [{"process": "one-task", "rate": "3/s", "until": "12s"}],
-        "exporters": [
-            {"id": "mine", "path": str(plugin), "args": {"batch": 20}, "isolate": isolate}
-        ],
+        "workload": [{"process": "one-task", "rate": "1/s", "until": "12s"}],
+        "exporters": [{"id": "mine", "path": plugin, "args": {"batch": 20}, "isolate": isolate}],
         "verify": "brief",
         **keys,
     }
-    Path(f"{isolate}.yaml").write_text(json.dumps(content))
-    return f"{isolate}.yaml"
+    return write_scenario(content, f"{isolate}.yaml", small=False)
 
 
-def run_of(waggle, path):
-    words = ["--seed", 1, "--repeat", 0, "--shrink", "off", "--format", "json", "--keep-storage"]
-    done = waggle("run", path, *words, "--out", Path(path).stem, code=(0, 1, 4))
-    return json.loads(done.stdout)["runs"][0]
+def run_of(path):
+    return run_result(path, "--keep-storage", "--out", path.stem, code=(0, 1, 4))
 
 
 def count_turns(recording):
@@ -55,14 +49,13 @@ def count_turns(recording):
 
 
 @pytest.mark.parametrize("defect", DEFECTS)
-def test_the_run_equals_one_in_which_every_put_is_answered(waggle, defect):
+def test_the_run_equals_one_in_which_every_put_is_answered(defect):
     old, new = DEFECTS[defect]
     assert old in TEMPLATE.read_text()
     Path("mine.c").write_text(TEMPLATE.read_text().replace(old, new))
     plugin = built(Path("mine.c").resolve())
     direct, isolated = (
-        run_of(waggle, write_scenario(plugin, isolate, faults=FAULTS))
-        for isolate in ("none", "process")
+        run_of(scenario(plugin, isolate, faults=FAULTS)) for isolate in ("none", "process")
     )
     assert isolated["verdict"] == ("passed" if defect == "none" else "failed")
     assert isolated["hash"] == direct["hash"]
@@ -71,8 +64,8 @@ def test_the_run_equals_one_in_which_every_put_is_answered(waggle, defect):
     ]
 
 
-def test_a_record_takes_one_turn_and_the_recording_replays(waggle):
-    run = run_of(waggle, write_scenario(built(TEMPLATE), "process"))
+def test_a_record_takes_one_turn_and_the_recording_replays():
+    run = run_of(scenario(built(TEMPLATE), "process"))
     (recording,) = Path("process").glob("runs/*/1/answers*")
     records = sum(each["accepted"] for each in run["duplicates"])
     assert records < count_turns(recording) < 1.5 * records

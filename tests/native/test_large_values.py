@@ -1,10 +1,10 @@
 """A large value does not compress to nothing, so a defect in large compressed batches is found."""
 
-import json
 from pathlib import Path
 
 import pytest
-from native_evidence_suite import built
+from commands import ONE_BROKER, said, write_scenario
+from plugins import built
 
 pytestmark = pytest.mark.slow
 
@@ -15,27 +15,20 @@ def scenario(bug, contents=CONTENTS):
     plugin = built("with_gzip.c", f"-DBUG={bug}", "-ljansson", "-lz")
     exporter = {"id": "mine", "path": str(plugin), "args": {"url": "${run.folder}"}}
     content = {
-        "apiVersion": "waggle/v1alpha1",
-        "name": "large",
-        "cluster": {"brokers": 1, "partitions": 1, "replicationFactor": 1},
+        "cluster": ONE_BROKER,
         "workload": [{"process": "one-task", "rate": "1/s", "until": "3s", "variables": "200KiB"}],
         "exporters": [{**exporter, "sink": {"contents": contents}}],
         "verify": "brief",
     }
-    Path("large.yaml").write_text(json.dumps(content))
-    return "large.yaml"
+    return write_scenario(content, "large.yaml", small=False)
 
 
-def screen(waggle, *words, code):
-    return " ".join(waggle(*words, "--seed", 1, code=code).stdout.split())
-
-
-def test_a_scenario_finds_the_damaged_file_and_quotes_its_reader(waggle):
-    screen(waggle, "run", scenario("none"), code=0)
-    said = screen(waggle, "run", scenario("one_buffer"), "--out", "out", code=1)
-    assert "the listing breaks off" in said and "unexpected end of file" in said
+def test_a_scenario_finds_the_damaged_file_and_quotes_its_reader():
+    said("run", scenario("none"), "--seed", 1, code=0)
+    text = said("run", scenario("one_buffer"), "--out", "out", "--seed", 1, code=1)
+    assert "the listing breaks off" in text and "unexpected end of file" in text
     (answers,) = Path("out").glob("runs/*/1/answers*")
-    replay = screen(waggle, "replay", "large.yaml", "--answers", answers, code=1)
+    replay = said("replay", "large.yaml", "--answers", answers, "--seed", 1, code=1)
     assert "unexpected end of file" in replay
 
 
@@ -51,5 +44,7 @@ def test_the_card_finds_it(card):
     ['; test $(cat "${run.folder}"/*.gz | wc -c) -lt 100000', " | head -n 5; false"],
     ids=["nothing is missing", "it has never worked"],
 )
-def test_otherwise_a_command_that_fails_is_an_error(waggle, more):
-    assert "ended with code 1" in screen(waggle, "run", scenario("none", CONTENTS + more), code=2)
+def test_otherwise_a_command_that_fails_is_an_error(more):
+    assert "ended with code 1" in said(
+        "run", scenario("none", CONTENTS + more), "--seed", 1, code=2
+    )

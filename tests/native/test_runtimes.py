@@ -7,14 +7,19 @@ import json
 import os
 import subprocess
 import sys
+import unittest
+from pathlib import Path
 
 import pytest
-from bench import ROOT, SCRATCH
-from clocks_suite import Clocks, waiting
-from native_evidence_suite import HERE
-
-sys.path.append(str(ROOT / "tests/programs"))
-from java_tools import host, javac  # type: ignore
+from commands import report
+from java_tools import host, javac
+from plugins import (
+    HERE,
+    new_path,
+    run_with,
+    scenario,
+    waiting,
+)
 
 pytestmark = pytest.mark.slow
 
@@ -22,8 +27,7 @@ SOURCES = HERE / "runtimes"
 BACK_OFF = 14
 # Attempts fail after 2, 16, 30, 44 and 58 s. The next one comes 10 s after the outage.
 ATTEMPTS, RECOVERY = 5, 10
-OUTAGE = """verify: brief
-services: [{ id: it, type: topic }]
+OUTAGE = """services: [{ id: it, type: topic }]
 faults: [{ at: 2s, fault: service.error, for: 60s }]
 tolerate: [{ untested: missing-load, reason: the worker retries without new records }]"""
 FAILS = "{ that: service, service: it, figure: failedRequests, min: %d, max: %d }"
@@ -32,8 +36,9 @@ RECOVERS = "{ that: figure, name: exportingRecoveryAfterEnd, min: %ds, max: %ds 
 
 @functools.cache
 def classes():
-    javac(host(), SCRATCH / "runtimes", *SOURCES.glob("*.java"))
-    return str(SCRATCH / "runtimes")
+    folder = new_path("runtimes")
+    javac(host(), folder, *SOURCES.glob("*.java"))
+    return str(folder)
 
 
 def exporter(language, way, seconds=BACK_OFF, **more):
@@ -43,14 +48,14 @@ def exporter(language, way, seconds=BACK_OFF, **more):
     elif language == "java":
         keys = {"className": "runtimes.Retrying", "classPath": [classes()]}
     elif language == "python":
-        keys = {"type": "stdio", "command": [sys.executable, "-B", str(SOURCES / "retrying.py")]}
+        keys = {"type": "stdio", "command": [sys.executable, "-BS", str(SOURCES / "retrying.py")]}
     else:
         keys = {"type": "stdio", "command": ["node", str(SOURCES / "retrying.mjs")]}
     return json.dumps(keys | {"args": args, "sink": {"service": "it"}} | more)[1:-1]
 
 
 WAYS = {
-    "c": ["event_loop", "sleeping", "timer_thread"],
+    "c": ["event_loop"],  # clocks_suite.py has the other ways
     "java": ["latch", "library", "sleep", "virtual-thread", "future", "executor", "ticks"],
     "python": ["event", "sleep", "executor", "asyncio", "library"],
     "javascript": ["setTimeout", "scheduler", "signal"],
@@ -60,14 +65,6 @@ ROWS = [
     for language, ways in WAYS.items()
     for way in ways
 ]
-
-
-@pytest.fixture
-def bench():
-    made = Clocks()
-    made.setUp()
-    yield made
-    made.doCleanups()
 
 
 @contextlib.contextmanager
@@ -83,60 +80,60 @@ def beside_busy_processes(count):
         yield
 
 
-def backs_off(bench, keys):
+def backs_off(keys):
     """Java's 700 ticks lose two seconds before the first catch-up, and the real time of each
     wake-up. A clock that did not follow them would be over a minute late."""
     latest = RECOVERY + (12 if '"ticks"' in keys else 2)
     figures = f"{FAILS % (ATTEMPTS, ATTEMPTS)}, {RECOVERS % (RECOVERY - 1, latest)}"
-    run = bench.run_with((0, 1), keys, f"{OUTAGE}\nexpect: [{figures}]")
+    run = run_with((0, 1), keys, f"{OUTAGE}\nexpect: [{figures}]")
     assert (run["verdict"], [each["message"] for each in run["violations"]]) == ("passed", [])
 
 
 @pytest.mark.parametrize(("language", "way"), ROWS)
-def test_attempts_and_recovery(bench, language, way):
-    backs_off(bench, exporter(language, way))
+def test_attempts_and_recovery(language, way):
+    backs_off(exporter(language, way))
 
 
 @pytest.mark.parametrize(("language", "way"), [("javascript", "setTimeout"), ("java", "latch")])
-def test_the_real_time_of_calls_does_not_shorten_a_wait(bench, language, way):
+def test_the_real_time_of_calls_does_not_shorten_a_wait(language, way):
     keys = exporter(language, way).replace('"way"', '"slowCalls": true, "way"')
-    backs_off(bench, keys)
+    backs_off(keys)
 
 
-def test_a_java_worker_that_has_only_worked_within_calls_keeps_its_pace(bench):
-    backs_off(bench, exporter("java", "ticks").replace('"way"', '"awaitsWorker": true, "way"'))
+def test_a_java_worker_that_has_only_worked_within_calls_keeps_its_pace():
+    backs_off(exporter("java", "ticks").replace('"way"', '"awaitsWorker": true, "way"'))
 
 
-def test_a_slow_open_does_not_lengthen_the_first_wait(bench):
+def test_a_slow_open_does_not_lengthen_the_first_wait():
     keys = exporter("java", "latch").replace('"way"', '"slowOpen": true, "way"')
     stored = "{ that: figure, name: timeUntilStored, exporter: mine, min: 12s, max: 16s }"
-    bench.run_with(0, keys, f"{OUTAGE.splitlines()[1]}\nverify: brief\nexpect: [{stored}]")
+    run_with(0, keys, f"{OUTAGE.splitlines()[0]}\nexpect: [{stored}]")
 
 
 @pytest.mark.costly
 @pytest.mark.parametrize("language", WAYS)
-def test_they_are_the_same_on_a_busy_machine(bench, language):
+def test_they_are_the_same_on_a_busy_machine(language):
     keys = exporter(language, WAYS[language][0])
     with beside_busy_processes(8):
-        backs_off(bench, keys)
+        backs_off(keys)
 
 
-def test_javas_calendars_and_files_agree_with_its_clock(bench):
+def test_javas_calendars_and_files_agree_with_its_clock():
     keys = f"className: runtimes.Spooling, classPath: [{classes()}]"
     unseen = "tolerate: [{ untested: unchecked-output, reason: it stores nothing }]"
-    bench.run_with(0, keys, f"verify: brief\n{unseen}")
+    run_with(0, keys, unseen)
 
 
 MINUTE, YEAR = 60_000, 365 * 86_400_000
 OTHER_CLOCKS = "library", "jdk", "reference", "ticks", "file"
 
 
-def leads_over_own_code(bench, keys="", faults=""):
+def leads_over_own_code(keys="", faults=""):
     """In milliseconds, by the name of the clock. Its deadlines must hold with any date."""
     keys = f"className: runtimes.Comparing, classPath: [{classes()}], {keys}"
     unseen = "tolerate: [{ untested: unchecked-output, reason: it stores nothing }]"
-    bench.run_with(0, keys, f"verify: brief\n{unseen}\n{faults}", "--out", "out", "--keep-storage")
-    (file,) = bench.folder.rglob("clocks")
+    run_with(0, keys, f"{unseen}\n{faults}", "--out", "out", "--keep-storage", until=7)
+    (file,) = Path().rglob("clocks")
     leads = collections.defaultdict(list)
     for name, millis in map(str.split, file.read_text().splitlines()):
         leads[name].append(int(millis))
@@ -145,9 +142,9 @@ def leads_over_own_code(bench, keys="", faults=""):
     return leads
 
 
-def test_javas_libraries_see_the_time_of_its_own_code(bench):
+def test_javas_libraries_see_the_time_of_its_own_code():
     jump = "faults: [{ at: 2s, fault: clock.jump, target: all, by: 1h, for: 4s }]"
-    leads = leads_over_own_code(bench, faults=jump)
+    leads = leads_over_own_code(faults=jump)
     for name in OTHER_CLOCKS:  # the kernel's stamps of files are coarse
         assert min(leads[name]) > -100 and max(leads[name]) < 10 * MINUTE, name
 
@@ -155,28 +152,28 @@ def test_javas_libraries_see_the_time_of_its_own_code(bench):
 @pytest.mark.parametrize(
     "keys", ["sink: { connectsTo: ['127.0.0.1:1'] }", "args: { login: 'https://127.0.0.1:1' }"]
 )
-def test_they_keep_the_real_date_for_another_server(bench, keys):
-    assert min(leads_over_own_code(bench, keys)["jdk"]) > YEAR
+def test_they_keep_the_real_date_for_another_server(keys):
+    assert min(leads_over_own_code(keys)["jdk"]) > YEAR
 
 
-def test_an_installed_file_keeps_its_time_after_a_restart(bench):
+def test_an_installed_file_keeps_its_time_after_a_restart():
     """Python would compile all its modules again, and a JVM would reject its class archive."""
-    script = bench.folder / "checking.py"
+    script = Path("checking.py").resolve()
     check = "import os\nassert os.stat(__file__).st_mtime == 10**9\n"
-    script.write_text(check + (SOURCES / "retrying.py").read_text())
+    script.write_text(f"{check}import runpy\nrunpy.run_path('{SOURCES}/retrying.py')\n")
     os.utime(script, (10**9, 10**9))
     keys = exporter("python", "event", command=[sys.executable, str(script)])
-    kill = "faults: [{ at: 5s, fault: broker.kill, target: all, for: 1s }]"
-    bench.run_with(0, keys, f"verify: brief\nservices: [{{ id: it, type: topic }}]\n{kill}")
+    kill = "faults: [{ at: 3s, fault: broker.kill, target: all, for: 1s }]"
+    run_with(0, keys, f"services: [{{ id: it, type: topic }}]\n{kill}")
 
 
-class Recorded(Clocks):
+class Recorded(unittest.TestCase):
     def test_a_clock_that_cannot_follow_misses_no_limit(self):
         keys = exporter("python", "event", 1, environment={"WAGGLE_CLOCK_JUMPS": "off"})
-        path = self.scenario(keys, f"{OUTAGE}\nexpect: [{RECOVERS % (0, 3)}]")
-        run = self.json(4, "run", path, "--seed", 1, "--out", "out", "--keep-storage")["runs"][0]
-        (answers,) = self.folder.rglob("answers.bin")
-        (again,) = self.json(4, "replay", path, "--seed", 1, "--answers", answers)["runs"]
+        path = scenario(keys, f"{OUTAGE}\nexpect: [{RECOVERS % (0, 3)}]")
+        run = report("run", path, "--seed", 1, "--out", "out", "--keep-storage", code=4)["runs"][0]
+        (answers,) = Path().rglob("answers.bin")
+        (again,) = report("replay", path, "--seed", 1, "--answers", answers, code=4)["runs"]
         for each in run, again:
             self.assertEqual(each["violations"], [])
             self.assertIn("its clock fell behind virtual time", str(each["not_checked"]))
@@ -186,8 +183,8 @@ class Recorded(Clocks):
         of a call that waits for the sink, they would be a tenth of that."""
         keys = exporter("python", "event", 0.1)
         outage = OUTAGE.replace("for: 60s", "for: 20s")
-        path = self.scenario(keys, f"{outage}\nexpect: [{FAILS % (180, 300)}]")
-        run = self.json(0, "run", path, "--seed", 1, "--out", "out", "--keep-storage")["runs"][0]
-        (answers,) = self.folder.rglob("answers.bin")
-        (again,) = self.json(0, "replay", path, "--seed", 1, "--answers", answers)["runs"]
+        path = scenario(keys, f"{outage}\nexpect: [{FAILS % (180, 300)}]")
+        run = report("run", path, "--seed", 1, "--out", "out", "--keep-storage")["runs"][0]
+        (answers,) = Path().rglob("answers.bin")
+        (again,) = report("replay", path, "--seed", 1, "--answers", answers)["runs"]
         self.assertEqual(again["hash"], run["hash"])

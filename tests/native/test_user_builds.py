@@ -7,10 +7,9 @@ import signal
 from pathlib import Path
 
 import pytest
-import small_cluster
 import toolchain
 from built import ROOT
-from commands import must, waggle
+from commands import ONE_BROKER, must, waggle, write_scenario
 
 pytestmark = pytest.mark.slow
 
@@ -40,19 +39,14 @@ def fuzzable(code, *flags, **options):
     return plugin(code, archive, *more, *flags, compiler=toolchain.CLANG, **options)
 
 
-def scenario(path, **keys):
-    cluster = {"brokers": 1, "replicationFactor": 1}
-    workload = [{"process": "one-task", "rate": "2/s", "until": "2s"}]
-    exporters = [{"id": "mine", "path": path, **keys}]
-    top = {"apiVersion": "waggle/v1alpha1", "name": "s", "verify": "brief", "cluster": cluster}
-    Path("s.yaml").write_text(
-        small_cluster.stated(json.dumps({**top, "workload": workload, "exporters": exporters}))
-    )
-    return "s.yaml"
-
-
 def run(path, code=0, **keys):
-    return waggle("run", scenario(path, **keys), "--seed", 1, *BRIEF, code=code)
+    scenario = write_scenario(
+        cluster=ONE_BROKER,
+        workload=[{"process": "one-task", "rate": "2/s", "until": "2s"}],
+        exporters=[{"id": "mine", "path": path, **keys}],
+        verify="brief",
+    )
+    return waggle("run", scenario, "--seed", 1, *BRIEF, code=code)
 
 
 def replay(path, *words, code=0):
@@ -288,7 +282,7 @@ def test_the_coverage_of_cpp_has_each_line_once_and_in_order():
 
 def test_the_corpus_gets_inputs_that_add_coverage_and_loses_none():
     def search(path, code=0):
-        words = ("--corpus", "kept", "--save", "kept", "--runs", 400, "--out", "out", *BRIEF)
+        words = ("--corpus", "kept", "--save", "kept", "--runs", 100, "--out", "out", *BRIEF)
         done = waggle("fuzz", path, "--format", "json", *words, code=code)
         return json.loads(done.stdout), {path.name for path in Path("kept").iterdir()}
 

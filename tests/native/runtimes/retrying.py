@@ -1,11 +1,15 @@
 """A worker posts the records, and waits after each failure in the way that the args name."""
 
 import json
+import os
 import socket
 import sys
 import threading
 import time
 from collections import deque
+
+sys.path.append(f"{os.path.dirname(__file__)}/../../kit")
+from host import serve_calls  # type: ignore
 
 
 def with_asyncio(seconds):
@@ -36,6 +40,7 @@ WAYS = {
     "asyncio": with_asyncio,
     "library": with_scheduler,
 }
+args: dict = {}
 pending: deque[dict] = deque()
 stored: deque[int] = deque()
 arrivals = threading.Semaphore(0)
@@ -58,15 +63,16 @@ def work(url, way, seconds):
             stored.append(batch[-1]["position"])
 
 
-for line in sys.stdin:
-    call = json.loads(line)
+def respond(call):
     if call["do"] == "configure":
-        args = call["args"]
+        args.update(call["args"])
     elif call["do"] == "open":
         threading.Thread(target=work, kwargs=args, daemon=True).start()
     elif call["do"] == "export":
         pending.append(call["record"])
         arrivals.release()
     actions = [{"do": "ack", "position": stored.popleft()} for _ in range(len(stored))]
-    response = {"call": call["call"], "result": "ok", "features": ["idle"], "actions": actions}
-    print(json.dumps(response), flush=True)
+    return {"features": ["idle"], "actions": actions}
+
+
+serve_calls(respond)

@@ -2,13 +2,14 @@
 mistake. Without a defect, every design survives every file fault."""
 
 import fcntl
-import importlib
-import json
 import mmap
 import os
 import sys
 import time
 from contextlib import closing, suppress
+
+sys.path.append(f"{os.path.dirname(__file__)}/../kit")
+from host import dumps, serve_calls  # type: ignore
 
 LATER = {"do": "schedule", "timer": 1, "delayNs": 10**9}
 RWF_DSYNC = 2
@@ -17,7 +18,7 @@ ERRORS = {"builtins": "OSError", "sqlite3": "Error", "subprocess": "CalledProces
 
 def module(name):
     """For those that few designs need. Loading them all would double the cost of a start."""
-    return importlib.import_module(name)
+    return __import__(name)
 
 
 def write_at(file, data, offset, flags):
@@ -65,7 +66,7 @@ class Exporter:
         return [action for action in self.timer(call) if action != LATER]
 
     def lines(self):
-        return "".join(json.dumps(each) + "\n" for each in self.pending.values()).encode()
+        return "".join(dumps(each) + "\n" for each in self.pending.values()).encode()
 
     def write(self, fd, data):
         while data:
@@ -176,7 +177,7 @@ class Compressing(Batches):
 
     def export(self, call):
         actions, zlib = super().export(call), module("zlib")
-        packed = zlib.compress(json.dumps(call["record"]).encode(), 1)
+        packed = zlib.compress(dumps(call["record"]).encode(), 1)
         unpacker = zlib.decompressobj()
         unpacker.decompress(packed[: 32 << 10] if self.defect == "one-buffer" else packed)
         if not unpacker.eof:
@@ -420,21 +421,21 @@ class Holding(Append):
         return actions
 
 
-def main():
-    instances = {}
-    for line in sys.stdin.buffer:
-        call = json.loads(line)
-        answer = {"call": call["call"], "result": "ok"}
-        if call["do"] == "configure":
-            instances[call["instance"]] = globals()[call["args"]["design"]]()
-            answer["features"] = ["instances"]
-        try:
-            if call["do"] != "destroy":
-                answer["actions"] = getattr(instances[call["instance"]], call["do"])(call)
-        except failures() as error:
-            answer.update(result="retry", reason=str(error))
-        print(json.dumps(answer), flush=True)
+instances: dict[int, Exporter] = {}
+
+
+def respond(call):
+    answer = {}
+    if call["do"] == "configure":
+        instances[call["instance"]] = globals()[call["args"]["design"]]()
+        answer["features"] = ["instances"]
+    try:
+        if call["do"] != "destroy":
+            answer["actions"] = getattr(instances[call["instance"]], call["do"])(call)
+    except failures() as error:
+        answer.update(result="retry", reason=str(error))
+    return answer
 
 
 if __name__ == "__main__":
-    main()
+    serve_calls(respond)

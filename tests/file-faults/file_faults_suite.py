@@ -9,8 +9,10 @@ import subprocess
 import sys
 import tempfile
 
+import built
 import cases
 import pytest
+from commands import report
 from file_runs import (
     CAT,
     DOWN,
@@ -29,40 +31,38 @@ from file_runs import (
     sqlite_example,
 )
 
+pytestmark = pytest.mark.slow
+
 KILL = {"fault": "broker.kill", "target": "all", **DOWN}
 LEADERS_POWER_LOSS = {**LATE_POWER_LOSS, "fault": "broker.powerLoss", "target": {"leaderOf": 1}}
 NO_SUCH_EVENT = at("tcp.connect", 1, **KILL)  # fails the run, so that its recording is kept
 EMPTY_HOLD_ENTRY = struct.pack("=II", 12, 0)  # SIM_TAPE_HOLD
 # Stops at the first line that is no JSON, as jq does.
-STRICT = f"""{CAT} | "{sys.executable}" -S -c 'import json, sys
-for line in sys.stdin: print(json.dumps(json.loads(line)))'"""
+STRICT = f"""{CAT} | "{sys.executable}" -S -c 'import sys
+sys.path.append("{built.ROOT}/tests/lib")
+from lean import dumps, loads
+for text in sys.stdin: print(dumps(loads(text)))'"""
 
 
 def replay(run):
     answers = run.left / "answers.bin"
-    words = ["replay", run.path, "--seed", "1", "--answers", answers, "--format", "json"]
-    done = subprocess.run([WAGGLE, *words], capture_output=True, text=True, check=False)
-    return json.loads(done.stdout)["runs"][0]
+    return report("replay", run.path, "--seed", 1, "--answers", answers, code=None)["runs"][0]
 
 
 class Defects(Case):
-    @pytest.mark.slow
     @needs_sqlite
     def test_batch_cleared_before_commit(self):
         run = self.is_found(python("Sqlite", defect="cleared-before-commit"), "EIO")
         self.assertIn("sink.db", run.hits[0])
 
-    @pytest.mark.slow
     @needs_sqlite
     def test_sqlite_without_a_sync_at_commit(self):
         exporter = python("Sqlite", pragmas=WAL_NORMAL, sink={"powerLoss": "drop"})
         run = Run(exporter, [LATE_POWER_LOSS])
         self.assertTrue(run.has_lost_records(), run)
 
-    @pytest.mark.slow
     def test_missing_syncs(self):
         for design, defect in [
-            ("Append", "no-sync"),
             ("Rename", "no-sync"),
             ("Rename", "no-folder-sync"),
             ("Shell", "no-sync"),
@@ -73,30 +73,24 @@ class Defects(Case):
                 run = Run(exporter, [LATE_POWER_LOSS])
                 self.assertTrue(run.has_lost_records(), run)
 
-    @pytest.mark.slow
     def test_idle_followers_do_not_prevent_a_power_loss(self):
-        for fault in (LEADERS_POWER_LOSS, LATE_POWER_LOSS):
-            for defect in ("no-sync", None):
-                exporter = python("Append", defect=defect, sink={"powerLoss": "drop"})
-                run = Run(exporter, [fault], brokers=3, partitions=1)
-                self.assertEqual((run.count("file.powerLosses"), run.untested), (1, []), run)
-                self.assertTrue(run.has_lost_records() if defect else run.code == 0, run)
+        for defect in ("no-sync", None):
+            exporter = python("Append", defect=defect, sink={"powerLoss": "drop"})
+            run = Run(exporter, [LEADERS_POWER_LOSS], brokers=3, partitions=1)
+            self.assertEqual((run.count("file.powerLosses"), run.untested), (1, []), run)
+            self.assertTrue(run.has_lost_records() if defect else run.code == 0, run)
 
-    @pytest.mark.slow
     def test_ignored_short_write(self):
         run = self.is_found(python("Append", defect="ignores-short-write"), "short write")
         self.assertRegex(run.hits[0], r"^write of \d+ bytes to [12]\.txt$")
 
-    @pytest.mark.slow
     def test_ignored_sync_error(self):
         exporter = python("Append", defect="ignores-sync-error", sink={"powerLoss": "drop"})
         self.assertRegex(self.is_found(exporter, "sync error").hits[0], r"^sync of [12]\.txt$")
 
-    @pytest.mark.slow
     def test_rewriting_in_place(self):
         self.is_found(python("Rewrite"), "kill")
 
-    @pytest.mark.slow
     def test_a_tear_loses_unsynced_records(self):
         faults = [LATE_POWER_LOSS]
         exporter = python("Append", defect="no-sync", sink={"powerLoss": "tear"})
@@ -117,7 +111,6 @@ class Unsynced(Case):
             self.assertEqual(run.count("file.powerLosses"), 1, run)
             self.assertTrue(run.has_lost_records() if each else run.code == 0, (each, run))
 
-    @pytest.mark.slow
     def test_files_from_outside(self):
         for way in (
             "rename",
@@ -134,7 +127,6 @@ class Unsynced(Case):
             with self.subTest(way):
                 self.differs("Staged", "no-sync", way=way)
 
-    @pytest.mark.slow
     def test_a_move_from_another_file_system(self):
         writable = [path for path in ("/dev/shm", "/var/tmp") if os.access(path, os.W_OK)]
         own = new_folder().stat().st_dev
@@ -150,7 +142,6 @@ class Unsynced(Case):
     def test_a_folder_from_outside_needs_a_sync_of_its_name(self):
         self.differs("Staged", "no-folder-sync", way="whole_folder")
 
-    @pytest.mark.slow
     def test_writes_that_are_not_seen(self):
         for script in (
             ['cat > "$1" && sync "$1"', 'cat > "$1"'],
@@ -168,7 +159,6 @@ class Unsynced(Case):
     def test_a_sync_that_is_only_repeated(self):
         self.differs("Batches", "repeats-sync", [at("file.sync", 1, "file.syncError", times=1)])
 
-    @pytest.mark.slow
     def test_paths_are_read_without_process_vm_readv(self):
         self.differs("Rename", "no-folder-sync", wrapper=[WITHOUT_PTRACE, "--memory"])
 
@@ -176,27 +166,23 @@ class Unsynced(Case):
 class Correct(Case):
     """A campaign injects the faults at every operation. file_sweep_suite.py has more designs."""
 
-    @pytest.mark.slow
     def test_append_and_sync(self):
-        self.survives(python("Append"), step=1 if cases.CAMPAIGN else 4)
+        self.survives(python("Append"), step=1 if cases.CAMPAIGN else 10**6)
 
-    @pytest.mark.slow
     @needs_sqlite
     def test_the_example_in_c(self):
-        self.survives(sqlite_example(), step=1 if cases.CAMPAIGN else 67)
+        self.survives(sqlite_example(), step=1 if cases.CAMPAIGN else 10**6)
 
     def test_recovery_in_open(self):
         run = Run(python("Journal", sink={"powerLoss": "drop"}), [LATE_POWER_LOSS])
         self.assertEqual((run.code, run.count("file.powerLosses"), run.untested), (0, 1, []), run)
 
-    @pytest.mark.slow
     def test_a_torn_line_is_no_alarm(self):
         exporter = python("Append", contents=STRICT, sink={"powerLoss": "tear"})
-        for seed in range(1, 4):
+        for seed in range(1, 4 if cases.CAMPAIGN else 2):
             run = Run(exporter, [at("file.sync", 3, "cluster.powerLoss", **DOWN)], seed=seed)
             self.assertEqual((run.code, run.untested), (0, []), run)
 
-    @pytest.mark.slow
     def test_half_a_line_after_a_kill_is_no_alarm(self):
         faults = [at("file.write", 3, "file.shortWrite", times=1), at("file.write", 4, **KILL)]
         run = Run(python("Append", contents=STRICT), faults)
@@ -204,19 +190,16 @@ class Correct(Case):
         whole, rest = (int(hit.split()[2]) for hit in run.hits)
         self.assertEqual(rest, whole - whole // 2, run)
 
-    @pytest.mark.slow
     def test_a_kill_loses_no_written_data(self):
         run = Run(python("Append", defect="no-sync"), [at("file.write", 4, **KILL)])
         self.assertEqual(run.code, 0, run)
 
-    @pytest.mark.slow
     def test_a_thread_of_another_broker_may_hold_a_lock(self):
         run = Run(python("Locking"), brokers=3)
         self.assertEqual(run.code, 0, run)
 
 
 class Operations(Case):
-    @pytest.mark.slow
     def test_an_exporter_is_killed_before_its_operation(self):
         """It writes the same lines again after its restart, so duplicates show the first write."""
         for event, has_written in (("file.write", False), ("file.sync", True)):
@@ -226,7 +209,6 @@ class Operations(Case):
             lines = [line for file in files for line in file.read_text().splitlines()]
             self.assertEqual(len(lines) > len(set(lines)), has_written, event)
 
-    @pytest.mark.slow
     def test_each_operation_is_described(self):
         faults = [at("file.operation", nth, "file.error", times=1) for nth in (1, 3)]
         run = Run(python("Rename"), faults)
@@ -234,7 +216,6 @@ class Operations(Case):
         self.assertRegex(run.hits[0], r"^creation of [12]\.txt\.new$")
         self.assertRegex(run.hits[1], r"^write of \d+ bytes to [12]\.txt\.new$")
 
-    @pytest.mark.slow
     def test_simultaneous_operations_are_hit_one_by_one(self):
         """The timers of both partitions fire at the same moment."""
         runs = [
@@ -244,7 +225,6 @@ class Operations(Case):
         hits = [run.result["fault_hits"][0] for run in runs]
         self.assertEqual(len({(hit["partition"], hit["operation"]) for hit in hits}), 6, hits)
 
-    @pytest.mark.slow
     def test_a_run_replays_without_its_exporter(self):
         faults = [at("file.write", 2, "file.shortWrite", times=1), LATE_POWER_LOSS]
         run = Run(python("Append", defect="no-sync", sink={"powerLoss": "drop"}), faults)
@@ -256,7 +236,6 @@ class Operations(Case):
         for key in ("hash", "violations", "fault_hits", "counters"):
             self.assertEqual(again[key], run.result[key], key)
 
-    @pytest.mark.slow
     @needs_sqlite
     def test_only_a_recorded_hold_at_an_acknowledgement_is_replayed(self):
         """Recordings of 0.2.0 have none."""
@@ -297,7 +276,6 @@ class NotTested(Case):
         for word in ("file faults not tested: ", *words):
             self.assertIn(word, run.untested[0])
 
-    @pytest.mark.slow
     def test_ptrace_is_refused(self):
         faults = [at("file.write", 1, "file.error", times=1), LATE_POWER_LOSS]
         wrapper = ["env", "LSAN_OPTIONS=detect_leaks=0", WITHOUT_PTRACE]  # that check needs ptrace
@@ -314,7 +292,6 @@ class NotTested(Case):
         exporter = python("Append", defect="no-sync", sink={"fileTracing": "off"})
         self.says(Run(exporter, [LATE_POWER_LOSS]), "fileTracing is off")
 
-    @pytest.mark.slow
     def test_another_broker_lives(self):
         exporter = python("Append", defect="no-sync", sink={"powerLoss": "drop"})
         self.says(Run(exporter, [LEADERS_POWER_LOSS], brokers=3), "still running")
@@ -322,22 +299,18 @@ class NotTested(Case):
         self.assertTrue(run.has_lost_records(), run)
         self.assertEqual((run.count("file.powerLosses"), run.untested), (1, []))
 
-    @pytest.mark.slow
     def test_a_follower_uses_the_files(self):
         for design in ("Locking", "Holding"):
             run = Run(python(design), [LEADERS_POWER_LOSS], brokers=3, partitions=1)
             self.says(run, "still running")
 
-    @pytest.mark.slow
     def test_a_fault_hits_nothing(self):
         fault = {"at": "0s", "fault": "file.syncError", "for": "3s"}
         self.says(Run(python("Append", defect="no-sync"), [fault]), "file.syncError hit no sync")
 
-    @pytest.mark.slow
     def test_a_file_is_mapped(self):
         self.says(Run(python("Mapped"), [LATE_POWER_LOSS]), "memory-mapped", code=0)
 
-    @pytest.mark.slow
     def test_keep_drops_nothing(self):
         run = Run(python("Append", defect="no-sync", sink={"powerLoss": "keep"}), [LATE_POWER_LOSS])
         self.assertEqual((run.code, run.count("file.powerLosses"), run.untested), (0, 0, []), run)

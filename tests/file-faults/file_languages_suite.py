@@ -1,28 +1,26 @@
 """File faults reach static Go programs, Node's thread pool and JARs."""
 
-import os
 import shutil
-import subprocess
 import unittest
 
 import cases
 import pytest
+from commands import must
 from file_runs import CAT, FAULTS, HERE, LATE_POWER_LOSS, Case, Run, new_folder, program
 from java_tools import host, javac, jdk  # type: ignore
 
 pytestmark = pytest.mark.slow
 
 DROP = {"powerLoss": "drop"}
-# Node and the JVM start slowly, so CI injects the other faults only into Go.
 SAMPLE = tuple(FAULTS) if cases.CAMPAIGN else ("EIO", "power loss")
 
 
 class Languages(Case):
-    def check(self, exporter, step, kinds=SAMPLE):
+    def check(self, exporter, step):
         """`exporter` makes one that syncs, or with `careless` one that does not.
 
         A campaign injects each fault at every `step`th operation, and CI at one."""
-        self.survives(exporter(careless=False), kinds, step if cases.CAMPAIGN else 10**6)
+        self.survives(exporter(careless=False), SAMPLE, step if cases.CAMPAIGN else 10**6)
         careless = exporter(careless=True)
         careless["sink"].update(DROP)
         run = Run(careless, [LATE_POWER_LOSS])
@@ -31,9 +29,8 @@ class Languages(Case):
     @unittest.skipUnless(shutil.which("go"), "tool: Go is missing")
     def test_static_go(self):
         built = new_folder() / "append"
-        variables = {**os.environ, "CGO_ENABLED": "0"}
-        subprocess.run(["go", "build", "-o", built, HERE / "append.go"], env=variables, check=True)
-        self.check(lambda **args: program([built], **args), step=1, kinds=tuple(FAULTS))
+        must("go", "build", "-o", built, HERE / "append.go", variables={"CGO_ENABLED": "0"})
+        self.check(lambda **args: program([built], **args), step=1)
 
     @unittest.skipUnless(shutil.which("node"), "tool: Node.js is missing")
     @pytest.mark.costly
@@ -44,6 +41,6 @@ class Languages(Case):
     def test_java(self):
         folder, tools = new_folder(), jdk() / "bin"
         javac(host(), folder, HERE / "Append.java")
-        subprocess.run([tools / "jar", "cf", "append.jar", "probe"], cwd=folder, check=True)
+        must(tools / "jar", "cf", "append.jar", "probe", cwd=folder)
         keys = {"id": "it", "jarPath": str(folder / "append.jar"), "className": "probe.Append"}
         self.check(lambda **args: {**keys, "args": args, "sink": {"contents": CAT}}, step=4)

@@ -2,14 +2,13 @@
 
 import json
 import shutil
-import subprocess
 import sys
 import tempfile
 import unittest
 from pathlib import Path
 
 import built
-import small_cluster
+from commands import execute, write_scenario
 
 HERE = Path(__file__).resolve().parent
 WAGGLE = str(built.WAGGLE)
@@ -73,7 +72,6 @@ def scenario(exporter, faults=(), brokers=1, partitions=2, **more):
     """Two bursts of records."""
     path = new_folder() / "scenario.yaml"
     keys = {
-        "apiVersion": "waggle/v1alpha1",
         "name": "files",
         "cluster": {"brokers": brokers, "replicationFactor": brokers, "partitions": partitions},
         "processes": [{"id": "wait", "steps": [{"timer": "pause", "after": "10ms"}]}],
@@ -83,8 +81,7 @@ def scenario(exporter, faults=(), brokers=1, partitions=2, **more):
         "faults": list(faults),
         **more,
     }
-    path.write_text(small_cluster.stated(json.dumps(keys)))
-    return path
+    return write_scenario(keys, path)
 
 
 class Run:
@@ -92,13 +89,7 @@ class Run:
         self.path, self.faults = scenario(exporter, faults, **cluster), faults
         self.out = self.path.parent / "out"
         usual = ["--seed", str(seed), "--out", self.out, "--quiet", "--format", "json"]
-        done = subprocess.run(
-            [*wrapper, WAGGLE, "run", self.path, *usual, *options],
-            capture_output=True,
-            text=True,
-            timeout=300,
-            check=False,
-        )
+        done = execute(*wrapper, WAGGLE, "run", self.path, *usual, *options)
         self.code, self.errors = done.returncode, done.stderr
         self.result = json.loads(done.stdout)["runs"][0] if done.stdout else {}
         assert self.result or self.code != 0, "it printed no result"

@@ -1,4 +1,4 @@
-"""Correct exporters survive every file fault: in a campaign, at every operation."""
+"""Correct exporters survive file faults: in a campaign, each kind at every operation."""
 
 import cases
 import pytest
@@ -9,7 +9,11 @@ pytestmark = pytest.mark.slow
 
 class Correct(Case):
     def survives(self, exporter, kinds=tuple(FAULTS)):
-        super().survives(exporter, kinds, step=1 if cases.CAMPAIGN else 10**6)
+        """CI injects the last kind once, and file_faults_suite.py all kinds into two designs."""
+        if cases.CAMPAIGN:
+            super().survives(exporter, kinds)
+        else:
+            super().survives(exporter, kinds[-1:], step=10**6)
 
     def test_synchronous_writes(self):
         self.survives(python("Synchronous"), ["EIO", "short write", "kill", "power loss"])

@@ -1,35 +1,35 @@
 """Neither the commands under `sink` nor a full disk get a correct exporter blamed."""
 
-import os
 import shutil
-import subprocess
 import sys
-import tempfile
 
 import built
 import pytest
+from commands import execute
 from file_runs import LATE_POWER_LOSS, SCRATCH, WAGGLE, Case, Run, new_folder, python, scenario
+
+pytestmark = pytest.mark.slow
 
 QUIETLY = " 2>/dev/null; true"
 
 
 class Commands(Case):
-    @pytest.mark.slow
     def test_the_folder_is_expanded_between_any_quotes(self):
-        with tempfile.TemporaryDirectory() as ordinary:
-            unusual = f'{SCRATCH.name}/it\'s "$odd"'
-            for command in (
-                "cat '${run.folder}'/*.txt",
-                "cat ${run.folder}/*.txt",
-                'sh -c "cat \\"\\${run.folder}\\"/*.txt"',
+        unusual = f'{SCRATCH.name}/it\'s "$odd"'
+        for out, command in (
+            ("ordinary", "cat '${run.folder}'/*.txt"),
+            (unusual, "cat '${run.folder}'/*.txt"),
+            (unusual, "cat ${run.folder}/*.txt"),
+            (unusual, 'sh -c "cat \\"\\${run.folder}\\"/*.txt"'),
+            (
+                unusual,
                 '# it\'s a list\necho "$(cat \'${run.folder}/1.txt\' "${run.folder}/2.txt")"',
-            ):
-                for out in (ordinary, unusual):
-                    with self.subTest(command=command, out=out):
-                        run = Run(python("Append", contents=command + QUIETLY), (), "--out", out)
-                        self.assertEqual((run.code, run.untested), (0, []), run)
+            ),
+        ):
+            with self.subTest(command=command, out=out):
+                run = Run(python("Append", contents=command + QUIETLY), (), "--out", out)
+                self.assertEqual((run.code, run.untested), (0, []), run)
 
-    @pytest.mark.slow
     def test_a_slow_listing_is_no_hang(self):
         mark = new_folder() / "slept"
         once = f'[ -s "${{run.folder}}/1.txt" ] && mkdir "{mark}" 2>/dev/null && sleep 3'
@@ -51,7 +51,6 @@ class Commands(Case):
         self.assertEqual(run.code, 4, run)
         self.assertIn("No such file", " ".join(run.untested))
 
-    @pytest.mark.slow
     def test_a_sink_that_was_never_created_differs_from_a_mistyped_script(self):
         no_table = """echo 'ERROR: %s "jobs" does not exist' >&2; false"""
         for code, sink in (
@@ -68,7 +67,6 @@ class Commands(Case):
                 self.assertEqual(run.code, code, run)
                 self.assertIn("reference run failed" if code == 4 else "must succeed", str(run))
 
-    @pytest.mark.slow
     def test_state_that_misses_a_lost_file_is_quoted(self):
         exporter = python("Append", defect="no-sync")
         exporter["sink"] = {"state": 'cat "${run.folder}/1.txt"', "powerLoss": "drop"}
@@ -77,7 +75,6 @@ class Commands(Case):
         self.assertEqual(run.code, 1, run)
         self.assertRegex(run.violations[0]["message"], "sink.state failed: .*No such file")
 
-    @pytest.mark.slow
     def test_the_time_limit_outlasts_the_output(self):
         run = Run(python("Append", sink={"clear": "exec >/dev/null 2>&1; sleep 28"}))
         self.assertEqual(run.code, 2, run)
@@ -90,7 +87,7 @@ class FullDisk(Case):
         folder = new_folder()
         script = 'mount -t tmpfs -o size=256k none "$0" && fallocate -l 128k "$0/x" && exec "$@"'
         wrapper = ["unshare", "-rm", "sh", "-c", script, folder]
-        if not shutil.which("unshare") or subprocess.call([*wrapper, "true"]) != 0:
+        if not shutil.which("unshare") or execute(*wrapper, "true").returncode != 0:
             self.skipTest("platform: unshare cannot mount a file system")
         return folder, wrapper
 
@@ -99,7 +96,6 @@ class FullDisk(Case):
         self.assertRegex(said, f"the disk with {folder}[^ ]* is full")
         self.assertNotRegex(said, "blame.*plugin|not deterministic")
 
-    @pytest.mark.slow
     def test_a_run(self):
         folder, wrapper = self.small_disk()
         for tracing in ("on", "off"):
@@ -120,6 +116,5 @@ class FullDisk(Case):
         folder, wrapper = self.small_disk()
         path = scenario(python("Padded"))
         command = [*wrapper, WAGGLE, "test", path, "--out", path.parent / "out"]
-        variables = {**os.environ, "TMPDIR": str(folder)}
-        done = subprocess.run(command, env=variables, capture_output=True, text=True, check=False)
+        done = execute(*command, variables={"TMPDIR": folder})
         self.is_named(done.returncode, done.stdout + done.stderr, folder)

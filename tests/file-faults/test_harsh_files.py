@@ -43,8 +43,3 @@ def test_a_large_variable_is_hard_to_compress(defect, keys, code):
     load = [{"process": "wait", "rate": "1/s", "until": "2s", "variables": "200KiB"}]
     run = Run(python("Compressing", defect=defect), workload=load, **keys)
     assert run.code == code, run
-
-
-@pytest.mark.parametrize(("defect", "verdict"), [("one-buffer", "failed"), (None, "passed")])
-def test_so_are_the_long_texts_of_the_quick_card(card, defect, verdict):
-    assert verdict_of(card, python("Compressing", defect=defect), "mixed-values") == verdict

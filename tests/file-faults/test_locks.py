@@ -1,17 +1,16 @@
 """`file.locked` with an exporter that has its own busy handler."""
 
-import json
 from pathlib import Path
 
 import built
 import commands
 import pytest
-import small_cluster
 
 
 @pytest.mark.slow
 @pytest.mark.parametrize(
-    ("attempts", "sleep_us", "code"), [(1000, 1000, 1), (5, 500_000, 1), (10**9, 100_000, 0)]
+    ("attempts", "sleep_us", "code"),
+    [(1000, 1000, 1), pytest.param(5, 500_000, 1, marks=pytest.mark.campaign), (10**9, 100_000, 0)],
 )
 def test_one_hit_of_a_lock_outlasts_a_handler_that_gives_up(waggle, attempts, sleep_us, code):
     source = Path(__file__).with_name("busy_handler.c")
@@ -22,14 +21,13 @@ def test_one_hit_of_a_lock_outlasts_a_handler_that_gives_up(waggle, attempts, sl
     )
     exporter = {"id": "mine", "path": "./mine.so", "args": {"file": "${sink.database}"}}
     scenario = {
-        "apiVersion": "waggle/v1alpha1",
-        "name": "s",
         "cluster": {"brokers": 1, "replicationFactor": 1},
         "workload": [{"process": "one-task", "rate": "1/s", "until": "3s"}],
         "exporters": [{**exporter, "sink": {"database": "sqlite", "schema": "schema.sql"}}],
         "faults": [{"at": "1s", "fault": "file.locked", "times": 1}],
         "verify": "brief",
     }
-    Path("s.yaml").write_text(small_cluster.stated(json.dumps(scenario)), encoding="utf-8")
-    done = waggle("run", "s.yaml", "--seed", 1, "--require-complete", code=code)
+    done = waggle(
+        "run", commands.write_scenario(scenario), "--seed", 1, "--require-complete", code=code
+    )
     assert ("file.locked hits mine" in done.stdout) == (code == 1)

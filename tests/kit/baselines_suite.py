@@ -8,12 +8,13 @@ import re
 import shlex
 import shutil
 import sys
+import unittest
 from pathlib import Path
 
 import cases
 import commands
 import pytest
-from bench import DATA, WAGGLE, Bench
+from bench import DATA, WAGGLE, short_scenario
 
 HERE = Path(__file__).resolve().parent
 JOBS = HERE / "baselines/jobs.py"
@@ -34,11 +35,11 @@ def records_in(path):
     return [json.loads(line) for line in path.read_text().splitlines()]
 
 
-class Jobs(Bench):
+class Jobs(unittest.TestCase):
     def plugin(self, code, verb, mode, *words, state=STATE):
         options = ["--args", args(mode), "--out", "out", *words]
         options = ["--state", state, *options] if state else options
-        return self.waggle(code, *verb.split(), *options, "--", *COMMAND)
+        return commands.waggle(*verb.split(), *options, "--", *COMMAND, code=code)
 
     def card(self, code, mode, only, *words, state=STATE):
         mode += "" if only == "history" else " filters"
@@ -53,9 +54,9 @@ class Jobs(Bench):
         entry = f"type: stdio, command: {json.dumps(COMMAND)}, args: {args(mode)}, sink: "
         entry += json.dumps(usual | {key.strip("_"): sink[key] for key in sink})
         cluster = f"brokers: 1, replicationFactor: 1, partitions: {partitions}"
-        scenario = self.scenario(entry, f"verify: brief\n{more}", cluster)
+        scenario = short_scenario(entry, f"verify: brief\n{more}", cluster)
         words = ["--seed", 1, "--repeat", 0, "--shrink", "off", "--list-limits"]
-        done = self.waggle(code, "run", scenario, *words)
+        done = commands.waggle("run", scenario, *words, code=code)
         return " ".join((done.stdout + done.stderr).split())
 
     def approve(self, code=0, mode="", *words):
@@ -74,13 +75,13 @@ class Assertions(Jobs):
         copy = 'cp "$WAGGLE_RECORDS" all; cp "$WAGGLE_LAST_EVENTS" last'
         kill = "faults: [{ at: 5s, fault: broker.kill, target: all, for: 1s }]"
         self.run_once(0, "", kill, partitions=2, filters=False, assert_=copy)
-        records = records_in(self.folder / "all")
+        records = records_in(Path.cwd() / "all")
         for partition in (1, 2):
             positions = [r["position"] for r in records if r["partitionId"] == partition]
             self.assertEqual(positions, list(range(1, positions[-1] + 1)))
         events = [r for r in records if r["recordType"] == "EVENT" and r["key"] >= 0]
         last = {(event["valueType"], event["key"]): event for event in events}
-        self.assertCountEqual(records_in(self.folder / "last"), last.values())
+        self.assertCountEqual(records_in(Path.cwd() / "last"), last.values())
 
     @pytest.mark.slow
     @pytest.mark.details
@@ -115,7 +116,9 @@ class Assertions(Jobs):
         command = 'test $(wc -l < "$WAGGLE_RECORDS") -gt 150 && echo FAIL: long || echo FAIL: short'
         mark = self.card(1, "", "steady", "--assert", command, state=None)["steady"]
         self.assertIn("fails an assertion: long", mark["happened"])
-        self.assertIn("assertion: long", self.shell(1, mark["repeat"] + " --shrink off").stdout)
+        self.assertIn(
+            "assertion: long", commands.shell(mark["repeat"] + " --shrink off", code=1).stdout
+        )
 
     @pytest.mark.slow
     def test_the_command_may_write_to_the_sink(self):
@@ -126,7 +129,9 @@ class Assertions(Jobs):
         self.assertIn("has missed records", self.run_once(4, "", disable, assert_="echo FAIL"))
 
     def test_a_sink_that_is_never_emptied_is_rejected(self):
-        done = self.waggle(2, "test", "--assert", "true", "--state", "true", "--", *COMMAND)
+        done = commands.waggle(
+            "test", "--assert", "true", "--state", "true", "--", *COMMAND, code=2
+        )
         self.assertIn("`assert` needs an empty sink for each run", done.stderr)
 
     @pytest.mark.slow
@@ -135,7 +140,7 @@ class Assertions(Jobs):
         mark = self.card(1, "first", "kill", "--assert", CHECK, state=None)["kill"]
         self.assertEqual(mark["failure"], "kill sink-state/assertion is CREATED, not COMPLETED")
         self.assertEqual(mark["inputs"], "no fault")
-        self.shell(1, mark["repeat"])
+        commands.shell(mark["repeat"], code=1)
         words = ["--assert", CHECK, "--runs", 12, "--shrink", "2s", "--format", "json", "-j1"]
         done = self.plugin(1, "fuzz", "first filters", *words, state=None)
         finding = json.loads(done.stdout)["finding"]
@@ -148,24 +153,24 @@ class Approved(Jobs):
     @pytest.mark.slow
     def test_a_changed_column_fails_until_it_is_approved(self):
         self.assertIn("has no approved state", self.run_once(1, "", approved="approved"))
-        self.assertFalse((self.folder / "approved").exists())
+        self.assertFalse(Path("approved").exists())
         said = self.approve(0, "stamps filters").stdout
         self.assertIn("generated, and left out: jobs.#6.at\n", said)
-        state = (self.folder / "approved/state.txt").read_text()
-        records = (self.folder / "approved/records.ndjson").read_text()
+        state = Path("approved/state.txt").read_text()
+        records = Path("approved/records.ndjson").read_text()
         for part in ("=CREATED", "=COMPLETED", "=CANCELED", '{"at": "<generated>", "by": "jobs"}'):
             self.assertIn(part, state)
         output = self.run_once(1, "lower-case", approved="approved")
         self.assertRegex(output, r"jobs, key \d+: #3 is c\w+, but C\w+ in the approved state")
-        self.assertEqual((self.folder / "approved/state.txt").read_text(), state)
+        self.assertEqual(Path("approved/state.txt").read_text(), state)
         said = self.approve(0, "lower-case filters", "--seed", 2).stdout
         self.assertIn("changed: jobs, key", said)
-        self.assertEqual((self.folder / "approved/records.ndjson").read_text(), records)
+        self.assertEqual(Path("approved/records.ndjson").read_text(), records)
         self.run_once(0, "lower-case", approved="approved")
 
     @pytest.mark.slow
     def test_files_of_format_1_stay_valid(self):
-        folder = self.folder / "approved"
+        folder = Path.cwd() / "approved"
         shutil.copytree(HERE / "baselines/format-1", folder)
         for path in folder.iterdir():  # as after a checkout on Windows
             path.write_text(path.read_text(), encoding="utf-8-sig", newline="\r\n")
@@ -177,7 +182,7 @@ class Approved(Jobs):
         words = ["approved-state", "--approved", HERE / "baselines/format-1"]
         self.assertEqual(self.card(0, "", *words)["approved-state"]["verdict"], "passed")
         happened = self.card(1, "first", *words, "--shrink", "off")["approved-state"]["happened"]
-        differences = (self.folder / happened.split("; see ")[1]).read_text()
+        differences = Path(happened.split("; see ")[1]).read_text()
         self.assertIn("#3 is CREATED, but COMPLETED in the approved state", differences)
 
     @pytest.mark.slow
@@ -189,7 +194,7 @@ class Approved(Jobs):
             ("records.ndjson", "\n{", "\n{{", "records.ndjson:2: invalid JSON"),
             ("records.ndjson", '"position":', '"position":99', "ndjson:2: the records are not sor"),
         ):
-            path = self.folder / "approved" / name
+            path = Path.cwd() / "approved" / name
             shutil.copytree(HERE / "baselines/format-1", path.parent, dirs_exist_ok=True)
             path.write_text(path.read_text().replace(old, new, 1))
             self.assertIn(message, self.run_once(2, "", approved="approved"))
@@ -199,17 +204,17 @@ class Approved(Jobs):
         self.assertIn(
             "there is no state to approve", self.approve(2, "nothing", *FEW_RECORDS).stderr
         )
-        (self.folder / "approved").mkdir()
-        (self.folder / "approved/state.txt").write_text("mine")
+        Path("approved").mkdir()
+        Path("approved/state.txt").write_text("mine")
         self.assertIn("is not replaced", self.approve(2, "", *FEW_RECORDS).stderr)
-        self.assertEqual((self.folder / "approved/state.txt").read_text(), "mine")
+        self.assertEqual(Path("approved/state.txt").read_text(), "mine")
 
     @pytest.mark.slow
     def test_a_state_without_any_stable_value_is_not_approved(self):
         query = SQLITE + "'SELECT key || hex(trace) FROM jobs'"
         done = self.approve(2, "stamps", "--state", query, *FEW_RECORDS)
         self.assertIn("column is generated", done.stderr)
-        self.assertFalse((self.folder / "approved").exists())
+        self.assertFalse(Path("approved").exists())
 
     @pytest.mark.slow
     @pytest.mark.costly
@@ -218,13 +223,13 @@ class Approved(Jobs):
         words = ["--state", state, *FEW_RECORDS]
         self.assertIn("jobs.#2 has a record's key", self.approve(2, "", *words).stderr)
         self.approve(0, "", *words, "--state-ignore", "/[0-9A-F]*")
-        self.assertIn("22517998136", (self.folder / "approved/state.txt").read_text())
+        self.assertIn("22517998136", Path("approved/state.txt").read_text())
 
     @pytest.mark.slow
     def test_redacted_records_are_not_replaced(self):
         self.approve(0, "", *FEW_RECORDS)
         self.assertIn("nothing has changed", self.approve(0, "", *FEW_RECORDS).stdout)
-        path = self.folder / "approved/records.ndjson"
+        path = Path.cwd() / "approved/records.ndjson"
         redacted = re.sub('"type":"[^"]*"', '"type":"redacted"', path.read_text())
         path.write_text(redacted)
         self.assertIn("differs from --history", self.approve(2, "", *FEW_RECORDS).stderr)
@@ -241,21 +246,21 @@ class RealRecords(Jobs):
     def imported(self, code, *paths):
         words = [word for path in paths for word in ("--history", path)]
         words += ["--only", "history", "--out", "out"]
-        done = self.waggle(code, "test", "recorder", *words)
+        done = commands.waggle("test", "recorder", *words, code=code)
         self.assertIn("production data", done.stderr)
-        return done.stderr if code else records_in(self.folder / "out/imported-history.ndjson")
+        return done.stderr if code else records_in(Path.cwd() / "out/imported-history.ndjson")
 
     def blocking(self):
-        return records_in(next(self.folder.glob("out/runs/*/*/blocking-mine.ndjson")))
+        return records_in(next(Path.cwd().glob("out/runs/*/*/blocking-mine.ndjson")))
 
     def test_dumps_in_any_order_and_form_give_the_same_history(self):
         records = records_in(HERE / "baselines/format-1/records.ndjson")
         mixed = random.Random(1).sample(records * 2, 2 * len(records))
         hits = {"hits": {"hits": [{"_id": "x", "_source": record} for record in mixed]}}
-        (self.folder / "hits.json").write_text(json.dumps(hits, indent=2), encoding="utf-16")
+        Path("hits.json").write_text(json.dumps(hits, indent=2), encoding="utf-16")
         lines = "".join(f"INFO started\nINFO exported {json.dumps(r)}\n" for r in mixed)
-        (self.folder / "log.gz").write_bytes(gzip.compress(lines.encode()))
-        with (self.folder / "rows.csv").open("w") as table:
+        Path("log.gz").write_bytes(gzip.compress(lines.encode()))
+        with Path("rows.csv").open("w") as table:
             csv.writer(table).writerows([("id", "json"), *((0, json.dumps(r)) for r in mixed)])
         for name in ("hits.json", "log.gz", "rows.csv"):
             self.assertEqual(self.imported(0, name), records, name)
@@ -267,10 +272,10 @@ class RealRecords(Jobs):
             (json.dumps(first)[:-30], "dump:2: "),
             (json.dumps(first | {"timestamp": 5}), "two different records at position"),
         ):
-            (self.folder / "dump").write_text(f"{json.dumps(first)}\n{rest}\n")
+            Path("dump").write_text(f"{json.dumps(first)}\n{rest}\n")
             self.assertIn(message, self.imported(2, "dump"))
-            self.assertEqual(list(self.folder.glob("out/imported*")), [])
-        (self.folder / "dump").write_text("")
+            self.assertEqual(list(Path.cwd().glob("out/imported*")), [])
+        Path("dump").write_text("")
         self.assertIn("dump: it contains no records", self.imported(2, "dump"))
 
     @pytest.mark.slow
@@ -281,25 +286,26 @@ class RealRecords(Jobs):
             self.skipTest("platform: sanitizers keep freed memory")
         record = records_in(HERE / "baselines/format-1/records.ndjson")[0]
         record["value"]["errorMessage"] = "x" * 30_000
-        with (self.folder / "dump").open("w") as dump:
+        with Path("dump").open("w") as dump:
             for position in range(2000, 0, -1):
                 print(json.dumps(record | {"position": position}), file=dump)
         words = ["test", "recorder", "--only", "history", "--history", "dump"]
-        output = self.command(0, *shlex.split(commands.WITH_PEAK), WAGGLE, *words).stdout
+        output = commands.execute(*shlex.split(commands.WITH_PEAK), WAGGLE, *words, code=0).stdout
         self.assertIn("(2000 records)", output)
-        self.assertLess(int((self.folder / "peak-kib").read_text()), 45_000)
+        self.assertLess(int(Path("peak-kib").read_text()), 45_000)
 
     def test_a_huge_value_is_refused_before_its_end(self):
-        with (self.folder / "dump").open("w") as dump:
+        with Path("dump").open("w") as dump:
             dump.write('{"position":1,"value":{"name":"')
             dump.writelines("x" * 2**20 for _ in range(66))
         words = ["test", "recorder", "--only", "history", "--history", "dump"]
-        self.assertIn("dump:1: a value is too large", self.waggle(2, *words).stderr)
+        self.assertIn("dump:1: a value is too large", commands.waggle(*words, code=2).stderr)
 
     @pytest.mark.slow
     def test_each_real_journal_agrees_with_its_dump(self):
         fields = ("partitionId", "position", "key", "valueType", "intent", "value")
-        for version in (f"v8.{minor}" for minor in range(1, 9)):
+        for minor in range(1, 9) if cases.CAMPAIGN else (1, 8):
+            version = f"v8.{minor}"
             journal = self.imported(0, self.real(version))
             dump = self.imported(0, self.real(version, "zdb-log-print.json.gz"))
             self.assertGreater(len(journal), 40)
@@ -326,7 +332,7 @@ class RealRecords(Jobs):
     def test_the_record_of_a_crash_is_found(self):
         self.approve(1, "crashes", "--history", self.real("v8.3"))
         self.assertEqual([r["recordType"] for r in self.blocking()], ["COMMAND_REJECTION"])
-        self.assertFalse((self.folder / "approved").exists())
+        self.assertFalse(Path("approved").exists())
 
     @pytest.mark.slow
     @pytest.mark.costly
@@ -334,7 +340,7 @@ class RealRecords(Jobs):
         records = records_in(HERE / "baselines/format-1/records.ndjson")
         for index, intent in (2, "CREATED"), (10, "RESOLVED"):
             records[index] |= {"valueType": "INCIDENT", "intent": intent, "key": 7, "value": {}}
-        (self.folder / "dump").write_text("".join(json.dumps(each) + "\n" for each in records))
+        Path("dump").write_text("".join(json.dumps(each) + "\n" for each in records))
         self.approve(1, "inserts-once", "--history", "dump")
         kinds = [(record["valueType"], record["intent"]) for record in self.blocking()]
         self.assertEqual(kinds, [("INCIDENT", "CREATED"), ("INCIDENT", "RESOLVED")])
@@ -367,7 +373,7 @@ class Upgrades(Jobs):
     @pytest.mark.costly
     def test_the_case_starts_with_the_previous_release(self):
         old = JOBS.read_text().replace("list[str] = []", "list[str] = ['lower-case']")
-        (self.folder / "old.py").write_text(old)
+        Path("old.py").write_text(old)
         words = ["upgrade", "--previous", "old.py", "--previous-args", args("filters")]
         mark = self.card(0, "no-incidents", *words)["upgrade"]
         self.assertIn("opened with the old metadata", mark["happened"])
@@ -380,10 +386,10 @@ class Upgrades(Jobs):
 
     @pytest.mark.slow
     def test_a_new_build_that_gets_no_record_is_not_tested(self):
-        shutil.copy(JOBS, self.folder / "old.py")
+        shutil.copy(JOBS, Path.cwd() / "old.py")
         words = ["--only", "upgrade", "--previous", "old.py", "--previous-args", args("")]
         words += ["--args", args("only-signals"), "-j1", "--", *COMMAND]
-        done = self.waggle(4, "test", *words)
+        done = commands.waggle("test", *words, code=4)
         self.assertIn("the new build got no record", " ".join(done.stdout.split()))
 
     def test_a_missing_release_is_an_error(self):
@@ -405,7 +411,7 @@ class KnownFailures(Jobs):
         self.assertEqual(card[name]["verdict"], "skipped")
         self.assertEqual(card[name]["known_failure"], "of T-1")
         self.assertEqual(card["known_failures"][0]["status"], "occurred")
-        self.assertRegex((self.folder / "out/card.html").read_text(), "(?s)Known failures.*of T-1")
+        self.assertRegex(Path("out/card.html").read_text(), "(?s)Known failures.*of T-1")
         self.assertEqual(self.known(0, "", name, entry)["known_failures"][0]["status"], "gone")
         card = self.known(1, "counts-again", "restart", entry)
         self.assertEqual(card["known_failures"][0]["status"], "not-tested")
@@ -442,5 +448,5 @@ class KnownFailures(Jobs):
             "kill liveness because ",
             "kil a because x",
         ):
-            done = self.waggle(2, "test", "recorder", "--known-failure", entry)
+            done = commands.waggle("test", "recorder", "--known-failure", entry, code=2)
             self.assertRegex(done.stderr, "--known-failure takes 'CASE|unknown test case 'kil'")

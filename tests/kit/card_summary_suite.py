@@ -2,14 +2,17 @@
 
 import html
 import json
+import os
 import re
 import sys
+import unittest
+from pathlib import Path
 from xml.etree import ElementTree
 
-import cases
+import commands
 import pytest
 import python_targets
-from bench import ROOT, WAGGLE, Bench, buggy
+from bench import ROOT, WAGGLE, buggy, need_leak_sanitizer, short_scenario
 
 COLUMNS, PASS_LINES, FAILURE_LINES = 100, 16, 24
 PROGRESS = r"\d+/\d+ runs, |waggle: (still |\d+ seeded runs so far)"
@@ -81,13 +84,12 @@ def flat(text):
     return " ".join(text.split())
 
 
-class Summary(Bench):
+class Summary(unittest.TestCase):
     def setUp(self):
-        super().setUp()
-        self.environment["WAGGLE_VERBOSE"] = "0"
+        os.environ["WAGGLE_VERBOSE"] = "0"
 
     def screen(self, code, verb, *words):
-        done = self.waggle(code, *verb.split(), "--out", "out", "-j", 1, *words)
+        done = commands.waggle(*verb.split(), "--out", "out", "-j", 1, *words, code=code)
         said = re.sub(r"(?ms)^UNCONFIRMED .*?\n\n", "", done.stderr)  # the summary replaces these
         # A slow card prints a confirmed finding early too.
         said = re.sub(r"(?m)^FAILED .*\n(  .*\n)*", "", said)
@@ -114,17 +116,17 @@ class Findings(Summary):
         self.assertEqual((text.count("FAILED"), text.count("mine")), (1, 0))
         self.assertEqual(self.row(text, "fails"), "3 cases: steady, kill, restart")
         self.assertTrue(text.endswith("\n0 passed, 3 failed, 0 skipped\n"))
-        self.assertIn("ack-soundness", self.shell(1, self.row(text, "repeat")).stdout)
+        self.assertIn("ack-soundness", commands.shell(self.row(text, "repeat"), code=1).stdout)
 
-        output = ElementTree.parse(self.folder / "j.xml").find(".//system-out").text
+        output = ElementTree.parse("j.xml").find(".//system-out").text
         self.assertEqual(flat(output), flat(text.rsplit("\n", 2)[0]))
-        page = html.unescape((self.folder / "out/card.html").read_text())
+        page = html.unescape(Path("out/card.html").read_text())
         self.assertRegex(page, f"<h1>.*{answer}")
         self.assertRegex(page, r"ran the exporter in a simulation of Camunda 8\.\d")
         self.assertLess(page.index('class="sequence"'), page.index("<dt>Expected"))
         self.assertEqual(re.findall(r"<dt>(Passed|Failed|Not tested)</dt>", page), ["Failed"])
 
-        stream = self.waggle(1, "test", *words, "--out", "out", "--format", "ndjson")
+        stream = commands.waggle("test", *words, "--out", "out", "--format", "ndjson", code=1)
         *marks, last = map(json.loads, stream.stdout.splitlines())
         self.assertEqual(["story" in mark for mark in marks], [True, False, False])
         self.assertEqual((last["text"], last["findings"]), (text, 1))
@@ -134,8 +136,8 @@ class Findings(Summary):
 
     @pytest.mark.slow
     def test_the_story_has_the_fault_the_acknowledgement_and_the_lost_rows(self):
-        self.need_leak_sanitizer()  # file faults need ptrace too
-        (self.folder / "careless.py").write_text(CARELESS)
+        need_leak_sanitizer()  # file faults need ptrace too
+        Path("careless.py").write_text(CARELESS)
         words = ["--args", '{ path: "${run.folder}/rows" }', "--only", "sink-down"]
         words += ["--state", 'cat "${run.folder}/rows" || true', "--shrink", "off"]
         program = ["--", sys.executable, "-BS", "careless.py", ROOT / "tests/kit"]
@@ -147,7 +149,7 @@ class Findings(Summary):
         self.assertLess(float(hits[0]), 7)  # the outage lasts much longer
         position = re.search(r"(?s)hits.*acknowledges position (\d+)", text)[1]
         self.assertRegex(self.row(text, "missing"), rf"^`jobs: .*` and {int(lost[1]) - 1} more$")
-        (difference,) = self.folder.glob("out/runs/sink-down/*/state-*.diff")
+        (difference,) = Path.cwd().glob("out/runs/sink-down/*/state-*.diff")
         self.assertIn(f"missing: `jobs: position={position}`\n", difference.read_text())
 
     @pytest.mark.slow
@@ -169,18 +171,18 @@ class Findings(Summary):
     @pytest.mark.costly
     def test_errors_that_follow_from_a_leak_belong_to_its_finding(self):
         """Which runs end in an error depends on the allocation that fails first."""
-        self.environment["WAGGLE_MEMORY"] = "256MiB"
+        os.environ["WAGGLE_MEMORY"] = "256MiB"
         words = ["faulty", "--args", "mode: leaks", "--quick", "--junit", "j.xml"]
         text = self.screen(1, "test", *words, "--shrink", "off")
         self.assertRegex(text, r"\AFAILED  steady: faulty leaked ")
-        errors = len(ElementTree.parse(self.folder / "j.xml").findall(".//error"))
+        errors = len(ElementTree.parse("j.xml").findall(".//error"))
         shown = re.search(r"(\d+) cases? ended in an error", text)
         self.assertEqual(int(shown[1]) if shown else 0, errors)
 
     @pytest.mark.slow
     @pytest.mark.costly
     def test_extra_rows_of_different_tables_are_two_findings(self):
-        (self.folder / "forgetful.py").write_text(FORGETFUL)
+        Path("forgetful.py").write_text(FORGETFUL)
         words = ["--args", '{ path: "${run.folder}/rows" }', "--only", "kill,restart"]
         words += ["--state", 'cat "${run.folder}/rows" || true', "--shrink", "off"]
         program = ["--", sys.executable, "-BS", "forgetful.py", ROOT / "tests/kit"]
@@ -191,7 +193,7 @@ class Findings(Summary):
     @pytest.mark.slow
     def test_two_bugs_are_two_findings(self):
         defects = {"defects": ["resumption", "error"], "valueTypes": ["JOB", "ERROR"]}
-        target = python_targets.write(self.folder, "picky_program.py", defects, {})
+        target = python_targets.write(Path.cwd(), "picky_program.py", defects, {})
         text = self.screen(1, "test", target, "--only", "kill,odd-texts", "--shrink", "off")
         self.assertRegex(text, r"\AFAILED .*: 2 findings in 2 of 2 cases\n")
         self.assertRegex(self.row(text, "finding 1"), "^kill: ")
@@ -199,7 +201,7 @@ class Findings(Summary):
 
     def test_verbose_adds_a_line_for_each_case_before_the_summary(self):
         words = ["test", "recorder", "--only", "steady", "--verbose"]
-        self.assertRegex(self.waggle(0, *words).stdout, r"(?s)\Apassed +steady .*\nPASSED  ")
+        self.assertRegex(commands.waggle(*words).stdout, r"(?s)\Apassed +steady .*\nPASSED  ")
 
 
 class Limits(Summary):
@@ -211,20 +213,20 @@ class Limits(Summary):
         self.assertEqual(self.row(text, "skipped"), "1 not applicable, 1 with a known failure")
         self.assertIn("still occurs: T-7", self.row(text, "known"))
         self.assertTrue(text.endswith("\n1 passed, 0 failed, 2 skipped\n"))
-        page = (self.folder / "out/card.html").read_text()
+        page = Path("out/card.html").read_text()
         tiles = re.findall(r"<dt>([\w ]+)</dt><dd><b>(\d+)", page)
         self.assertEqual(tiles, [("Passed", "1"), ("Known failures", "1"), ("Not applicable", "1")])
 
     def test_a_pass_shows_the_records_that_were_stored_twice(self):
         text = self.screen(0, "test", "recorder", "--only", "restart")
-        count = re.search(r"(\d+) stored twice<", (self.folder / "out/card.html").read_text())[1]
+        count = re.search(r"(\d+) stored twice<", Path("out/card.html").read_text())[1]
         self.assertIn(f"up to {int(count):,} records stored twice", self.row(text, "duplicates"))
 
     def obstruct(self, name):
         """In a folder that Waggle has used; it would refuse any other before the first run."""
         self.screen(0, "test", "recorder", "--only", "steady")
-        (self.folder / "out" / name).unlink()
-        (self.folder / "out" / name / "taken").mkdir(parents=True)
+        (Path.cwd() / "out" / name).unlink()
+        (Path.cwd() / "out" / name / "taken").mkdir(parents=True)
 
     @pytest.mark.details
     def test_a_report_that_cannot_be_written_is_not_a_pass(self):
@@ -240,25 +242,25 @@ class Limits(Summary):
         self.assertRegex(self.row(text, "error"), "^cannot write .*card-summary.txt$")
 
     def test_a_report_that_does_not_fit_is_removed(self):
-        (self.folder / "small").mkdir()
+        Path("small").mkdir()
         script = 'mount -t tmpfs -o size=4k none small && "$@"; echo "left: $(ls small)."'
-        if self.shell(None, "unshare -rm mount -t tmpfs none small").returncode != 0:
+        if commands.shell("unshare -rm mount -t tmpfs none small", code=None).returncode != 0:
             self.skipTest("platform: unshare cannot mount a file system")
         words = ["test", "recorder", "--only", "steady", "--html", "small/card.html"]
-        done = self.command(0, "unshare", "-rm", "sh", "-c", script, "sh", WAGGLE, *words)
+        done = commands.execute("unshare", "-rm", "sh", "-c", script, "sh", WAGGLE, *words, code=0)
         self.assertIn("cannot write small/card.html: No space left", done.stderr)
         self.assertIn("left: .", done.stdout)
 
     def test_a_card_that_ends_early_leaves_no_empty_report(self):
-        (self.folder / "out/steady.yaml").mkdir(parents=True)
+        Path("out/steady.yaml").mkdir(parents=True)
         words = ["recorder", "--only", "steady", "--out", "out", "--junit", "j.xml"]
-        self.assertIn("cannot write", self.waggle(3, "test", *words).stderr)
-        self.assertFalse((self.folder / "j.xml").exists())
+        self.assertIn("cannot write", commands.waggle("test", *words, code=3).stderr)
+        self.assertFalse(Path("j.xml").exists())
 
     def test_handlers_that_are_required_are_a_test_in_junit_xml(self):
         words = ["recorder", "--only", "steady", "--require-handlers", "--junit", "j.xml"]
-        self.waggle(1, "test", *words)
-        suites = ElementTree.parse(self.folder / "j.xml").getroot()
+        commands.waggle("test", *words, code=1)
+        suites = ElementTree.parse("j.xml").getroot()
         failed = [test.get("classname") for test in suites.iterfind(".//testcase[failure]")]
         self.assertEqual((suites.get("failures"), failed), ("1", ["recorder.--require-handlers"]))
 
@@ -275,7 +277,7 @@ class Limits(Summary):
     @pytest.mark.slow
     @pytest.mark.details
     def test_junit_gets_methods_and_the_commands_of_its_build_tool(self):
-        self.environment |= {"WAGGLE_JUNIT": "1", "WAGGLE_JUNIT_OPTIONS": "build -Pw='{}'"}
+        os.environ |= {"WAGGLE_JUNIT": "1", "WAGGLE_JUNIT_OPTIONS": "build -Pw='{}'"}
         text = self.unseen()
         self.assertIn("use database(url), or sink(...)", flat(text))
         self.assertNotIn("--", text)
@@ -292,7 +294,7 @@ class Fuzzer(Summary):
         self.assertRegex(text, r"\AFAILED  faulty acknowledged records that were not in its sink")
         self.assertRegex(text, r"\d s +faulty acknowledges position \d+, but record \d+ is not")
         self.assertEqual(text.count("not durable"), 1)
-        self.assertIn("ack-soundness", self.shell(1, self.row(text, "repeat")).stdout)
+        self.assertIn("ack-soundness", commands.shell(self.row(text, "repeat"), code=1).stdout)
 
     def test_a_search_that_passes_a_known_failure_says_so(self):
         known = ["--known-failure", "* ack-soundness,export-at-least-once,liveness because T-8"]
@@ -304,7 +306,7 @@ class Fuzzer(Summary):
         self.assertIn("unusual records", self.row(text, "not tried"))
         self.assertIn("waggle test", self.row(text, "next"))
         words = ["fuzz", "recorder", "--runs", 1, "--format", "ndjson"]
-        self.assertEqual(json.loads(self.waggle(0, *words).stdout)["text"], text)
+        self.assertEqual(json.loads(commands.waggle(*words).stdout)["text"], text)
 
 
 class Approval(Summary):
@@ -313,26 +315,27 @@ class Approval(Summary):
         target = [*buggy("last_words"), "--leaks", "ignore", "--clear", "true"]
         text = self.screen(1, "plugin approve", *target, "--approved", "kept", "--state", "echo a")
         self.assertRegex(text, r"\AFAILED  nothing was approved: libmine.so ")
-        self.assertFalse((self.folder / "kept").exists())
+        self.assertFalse(Path("kept").exists())
 
 
 class Mistakes(Summary):
     def test_a_misspelt_case_gets_the_nearest_name(self):
-        said = self.waggle(2, "test", "recorder", "--only", "steady,sink-dwon").stderr
+        said = commands.waggle("test", "recorder", "--only", "steady,sink-dwon", code=2).stderr
         self.assertEqual(said, "waggle: unknown test case 'sink-dwon'; did you mean sink-down?\n")
 
     def test_a_script_that_is_not_executable_gets_its_interpreter(self):
         for name, interpreter in ("mine.py", "python3"), ("mine.js", "node"):
-            (self.folder / name).write_text("")
-            said = self.waggle(5, "test", name).stderr
+            Path(name).write_text("")
+            said = commands.waggle("test", name, code=5).stderr
             self.assertIn(f"`-- {interpreter} {name}`", said)
 
 
-@pytest.mark.slow
+# CI has the quick cards of `recorder` above, and of one faulty mode in test_observations.py.
+@pytest.mark.campaign  # all built-in exporters
 class Gallery(Summary):
     def test_the_quick_card_of_each_faulty_mode_fits(self):
         self.assertGreater(len(MODES), 30)
-        for mode in MODES if cases.CAMPAIGN else MODES[:1]:
+        for mode in MODES:
             with self.subTest(mode):
                 words = ["faulty", "--args", f"mode: {mode}", "--quick", "--run-timeout", "3s"]
                 self.assertIn("left out", self.screen(None, "test", *words))
@@ -340,7 +343,7 @@ class Gallery(Summary):
     def test_the_quick_card_of_each_correct_exporter_fits(self):
         search = "services: [{ id: search, type: search }]"
         self.screen(0, "test", "recorder", "--quick")
-        for kind in ("elasticsearch", "camunda") if cases.CAMPAIGN else ():
+        for kind in ("elasticsearch", "camunda"):
             with self.subTest(kind):
-                target = self.scenario(f"type: {kind}, sink: {{ service: search }}", search)
+                target = short_scenario(f"type: {kind}, sink: {{ service: search }}", search)
                 self.screen(0, "test", target, "--quick")

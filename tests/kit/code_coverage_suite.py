@@ -5,15 +5,17 @@ import json
 import shutil
 import struct
 import sys
+import tempfile
 from pathlib import Path
 
+import commands
 import pytest
+import python_packages
 import toolchain
+from bench import ROOT, SCRATCH
+from java_tools import fetch, host, java, javac  # type: ignore
 
 HERE = Path(__file__).resolve().parent / "code-coverage"
-import harness  # type: ignore  # noqa: E402
-import python_packages  # type: ignore  # noqa: E402
-from java_tools import fetch, host, java, javac  # type: ignore  # noqa: E402
 
 pytestmark = pytest.mark.slow
 
@@ -29,10 +31,11 @@ PROFILE = [
 
 class Card:
     def __init__(self, exporter, *options, only="steady,kill", form="json"):
-        self.out = harness.new_folder()
-        path = harness.scenario({"id": "mine", **exporter})
+        self.out = Path(tempfile.mkdtemp(prefix="a folder é", dir=Path.cwd()))
+        load = [{"process": "one-task", "rate": "2/s", "until": "20s"}]
+        path = commands.write_scenario(workload=load, exporters=[{"id": "mine", **exporter}])
         usual = ["--only", only, "--out", self.out, "--format", form, "-j", 1]
-        done = harness.execute(harness.WAGGLE, "test", path, *usual, *options)
+        done = commands.waggle("test", path, *usual, *options, code=None)
         self.code, self.text = done.returncode, done.stdout + done.stderr
         self.json = json.loads(done.stdout) if form == "json" and done.stdout else {}
         self.coverage = self.json.get("code_coverage")
@@ -54,7 +57,7 @@ def lines_with(path, word):
 
 @functools.cache
 def classes():
-    project = harness.new_folder()
+    project = SCRATCH / "working exporter é"
     sources = shutil.copytree(HERE, project / "src/main/java/example")
     javac(host(), project / "target/classes", *sources.glob("*.java"))
     return project / "target/classes"
@@ -78,9 +81,9 @@ def probes_of_work(exec_file):
 
 @pytest.mark.costly
 def test_java_has_the_probes_of_jacocos_own_agent():
-    card, expected = Card(java_exporter()), Path(harness.SCRATCH.name, "agent.exec")
+    card, expected = Card(java_exporter()), Path(SCRATCH, "agent.exec")
     program, *options = java(classes())
-    harness.must(program, agent(expected), *options, "example.Work")
+    commands.must(program, agent(expected), *options, "example.Work")
     assert probes_of_work(card.out / "jacoco.exec") == probes_of_work(expected)
     source = HERE / "Work.java"
     reached = ["java.lang.NullPointerException", "java.lang.NumberFormatException"]
@@ -96,7 +99,7 @@ def test_java_has_the_probes_of_jacocos_own_agent():
 
 @pytest.mark.costly
 def test_java_fills_the_file_of_the_users_agent():
-    file = Path(harness.SCRATCH.name, "own.exec")
+    file = Path(SCRATCH, "own.exec")
     card = Card(java_exporter(environment={"JAVA_TOOL_OPTIONS": agent(file)}))
     assert card.code == 0 and probes_of_work(file) == probes_of_work(card.out / "jacoco.exec")
 
@@ -124,9 +127,9 @@ def python_exporter(*options):
 def test_python_has_the_lines_of_coverage_py():
     card, source = Card(python_exporter(), "--code-coverage"), HERE / "varied_statements.py"
     tool = [sys.executable, "-B", "-m", "coverage"]
-    where = {"variables": coverage_py(), "cwd": harness.new_folder()}
-    harness.must(*tool, "run", source, **where)
-    (expected,) = json.loads(harness.must(*tool, "json", "-qo", "-", **where))["files"].values()
+    where = {"variables": coverage_py()}
+    commands.must(*tool, "run", source, **where)
+    (expected,) = json.loads(commands.must(*tool, "json", "-qo", "-", **where))["files"].values()
     only_as_script = lines_with(source, "    run()")
     assert card.file(source.name)["unreached"] == expected["missing_lines"] + only_as_script
     assert card.file(source.name)["lines"] == expected["summary"]["num_statements"]
@@ -147,7 +150,7 @@ def test_python_counts_only_the_named_code():
 
 
 def test_python_can_still_spawn_processes():
-    script = harness.new_folder() / "spawning.py"
+    script = Path.cwd() / "spawning.py"
     script.write_text(f"""import multiprocessing, os, runpy, sys
 def work(): pass
 if __name__ == "__main__":
@@ -169,9 +172,9 @@ def test_python_without_the_hook_is_not_measured():
 
 
 def test_c_is_measured_in_and_outside_the_simulator():
-    source, library = harness.ROOT / "exporters/template/exporter.c", harness.new_folder() / "a.so"
-    include = f"-I{harness.ROOT}/engine/include"
-    harness.must(toolchain.CLANG, "-shared", "-fPIC", include, *PROFILE, source, "-o", library)
+    source, library = ROOT / "exporters/template/exporter.c", Path.cwd() / "a.so"
+    include = f"-I{ROOT}/engine/include"
+    commands.must(toolchain.CLANG, "-shared", "-fPIC", include, *PROFILE, source, "-o", library)
     found = []
     for keys in ({}, {"isolate": "process"}):
         card = Card({"path": str(library), **keys}, "--code-coverage")

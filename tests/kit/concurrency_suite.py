@@ -2,22 +2,25 @@
 
 import json
 import os
+import unittest
+from pathlib import Path
 
+import commands
 import pytest
-import small_cluster
-from bench import VERDICT_ONLY, WAGGLE, Bench
+from bench import VERDICT_ONLY, WAGGLE, short_scenario
 from concurrency_targets import LIST_LINES, in_files, in_search_engine, in_service
 
 DOCUMENTS = {"contents": LIST_LINES}
 POSITIONS = {"contents": LIST_LINES + " | tr ':' , | cut -d, -f2,4 | tr , ' '"}
+JUMP = {"fault": "clock.jump", "by": "25h", "target": "all", "for": "500ms"}
+JUMPS = [JUMP | {"at": at} for at in ("1s", "2s")]  # as in the test case
 
 
-class Concurrency(Bench):
+class Concurrency(unittest.TestCase):
     def card(self, keys, *before, options=VERDICT_ONLY):
-        head = {"apiVersion": "waggle/v1alpha1", "name": "sharing", "duration": "1s"}
-        (self.folder / "target.yaml").write_text(small_cluster.stated(json.dumps(head | keys)))
+        commands.write_scenario({"name": "sharing", "duration": "1s"} | keys, "target.yaml")
         words = ["test", "target.yaml", "--only", "concurrency", "--format", "json"]
-        done = self.command(None, *before, WAGGLE, *words, "-j1", *options)
+        done = commands.execute(*before, WAGGLE, *words, "-j1", *options)
         self.assertIn(done.returncode, (0, 1, 4), done.stderr)
         return json.loads(done.stdout)
 
@@ -30,44 +33,38 @@ class Concurrency(Bench):
 
     def run_with_threads(self, code, keys):
         """The load of the test case, without the further runs of a card."""
-        head = {"apiVersion": "waggle/v1alpha1", "name": "sharing", "verify": "brief"}
-        head |= {
+        head = {
+            "verify": "brief",
             "cluster": {"brokers": 1, "replicationFactor": 1, "partitions": 4},
             "workload": [{"process": "one-task", "rate": "8/s", "until": "3s", "trickle": "4s"}],
             "contract": "concurrency",
         }
-        (self.folder / "s.yaml").write_text(small_cluster.stated(json.dumps(head | keys)))
-        return self.json(code, "run", "s.yaml", "--seed", 1)["runs"][0]
+        return commands.run_result(commands.write_scenario(head | keys), code=code)
 
     @pytest.mark.slow
     @pytest.mark.costly
     def test_a_shared_formatter_fails_even_without_a_state_command(self):
         keys = in_files("shared-formatter", DOCUMENTS)
-        jump = {"fault": "clock.jump", "by": "25h", "target": "all", "for": "500ms"}
-        keys["faults"] = [jump | {"at": at} for at in ("1s", "2s")]  # as in the test case
+        keys["faults"] = JUMPS
         (violation, *_) = self.run_with_threads(1, keys)["violations"]
         self.assertEqual((violation["invariant"], violation["blame"]), ("sink-state", "plugin"))
 
     @pytest.mark.slow
     def test_a_lock_and_a_thread_of_its_own_pass_without_a_state_command(self):
         keys = in_files("shared-formatter-with-lock", DOCUMENTS, ownThread=True)
-        (mark,) = self.card(keys, options=(*VERDICT_ONLY, "--out", "card"))["situations"]
-        self.assertEqual(mark["verdict"], "passed", mark["happened"])
-        # The previous test shows that these jumps reveal a shared formatter.
-        scenario = (self.folder / "card/concurrency.yaml").read_text()
-        self.assertEqual(scenario.count("by: 25h"), 2, scenario)
+        self.run_with_threads(0, keys | {"faults": JUMPS})
 
     @pytest.mark.slow
     @pytest.mark.costly
     def test_a_failure_that_a_new_process_does_not_repeat_is_flaky(self):
         once = 'test $(wc -l < "${run.folder}/schema") = 1 || echo FAIL: several versions'
-        args = {"marker": str(self.folder / "processes"), "onlyJobs": True}
+        args = {"marker": str(Path.cwd() / "processes"), "onlyJobs": True}
         keys = in_files("races-once", {"assert": once}, **args)
         mark = self.check(keys, "failed", "several versions")
         self.assertIn("flaky: failed 1 of 4 runs", mark["headline"])
         self.assertIn("does not replay from a seed", mark["expected"])
         self.assertIn("run at once", mark["advice"])
-        self.assertEqual(len(set((self.folder / "processes").read_text().split())), 4)
+        self.assertEqual(len(set(Path("processes").read_text().split())), 4)
 
     @pytest.mark.slow
     @pytest.mark.costly
@@ -139,7 +136,7 @@ class Concurrency(Bench):
     def test_a_sink_that_cannot_be_compared_is_not_tested(self):
         keys = in_files("shared-formatter", POSITIONS, onlyJobs=True)
         self.check(keys, "skipped", "only stored positions")
-        kept = self.folder / "kept"
+        kept = Path.cwd() / "kept"
         kept.mkdir()
         shared = in_files("none", {"contents": f"cat '{kept}'/*.ndjson || true"}, onlyJobs=True)
         shared["exporters"][0]["args"]["folder"] = str(kept)
@@ -148,6 +145,8 @@ class Concurrency(Bench):
     @pytest.mark.slow
     def test_an_invisible_sink_is_not_tested(self):
         self.check(in_files("shared-formatter", {}), "skipped", "the sink is not visible")
+        (scenario,) = Path.cwd().rglob("concurrency.yaml")
+        self.assertEqual(scenario.read_text().count("by: 25h"), len(JUMPS))
 
     @pytest.mark.slow
     @pytest.mark.costly
@@ -167,5 +166,7 @@ class Concurrency(Bench):
     def test_it_applies_only_to_jars(self):
         keys = {"exporters": [{"id": "mine", "type": "recorder"}]}
         self.assertFalse(self.check(keys, "skipped", "not a JAR")["applies"])
-        scenario = self.scenario("type: recorder", "contract: concurrency")
-        self.assertIn("only the instances of a JAR", self.waggle(4, "run", scenario).stdout)
+        scenario = short_scenario("type: recorder", "contract: concurrency")
+        self.assertIn(
+            "only the instances of a JAR", commands.waggle("run", scenario, code=4).stdout
+        )

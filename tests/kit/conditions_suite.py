@@ -3,10 +3,11 @@
 import json
 import shlex
 import sys
+import unittest
 
+import commands
 import pytest
-import small_cluster
-from bench import ROOT, Bench, built
+from bench import ROOT, built, short_scenario
 
 SEGMENTS = ROOT / "tests/kit/table/segments.c"
 TOPIC = "services: [{ id: it, type: topic }]\nverify: brief\n"
@@ -17,18 +18,19 @@ def segments(defect="none"):
     return f'path: "{built(SEGMENTS)}", args: {{ defect: {defect} }}, sink: {{ service: it }}'
 
 
-class Runs(Bench):
+class Runs(unittest.TestCase):
     def run_of(self, code, scenario):
         words = ["--seed", 1, "--shrink", "off", "--out", "out", "--time-budget", "2m"]
-        return self.json(code, "run", scenario, *words)["runs"][0]
+        return commands.report("run", scenario, *words, code=code)["runs"][0]
 
 
-class Conditions(Bench):
+class Conditions(unittest.TestCase):
     def marks(self, code, args):
         words = ["test", built(SEGMENTS), "--args", args, "--only", "steady,burst"]
-        done = self.waggle(code, *words, "--require-complete", "--format", "json")
+        done = commands.waggle(*words, "--require-complete", "--format", "json", code=code)
         return {mark["name"]: mark for mark in json.loads(done.stdout)["situations"]}
 
+    @pytest.mark.slow
     def test_a_case_whose_situation_the_filter_hides_is_not_tested(self):
         marks = self.marks(1, "filter: only-deployments")
         self.assertEqual(marks["steady"]["verdict"], "passed")
@@ -40,7 +42,7 @@ class Conditions(Bench):
 class Truncation(Runs):
     def test_sink_flush_fails_so_the_batch_is_stored_again(self):
         fault = "faults: [{ at: 2s, fault: service.truncated, for: 4s }]"
-        run = self.run_of(0, self.scenario(segments(), TOPIC + fault))
+        run = self.run_of(0, short_scenario(segments(), TOPIC + fault))
         self.assertGreater(run["counters"]["fault.effect.service.truncated"], 0)
         self.assertGreater(run["counters"]["service.it.storedTwice"], 0)
 
@@ -49,14 +51,14 @@ class LeftoverErrno(Runs):
     def test_a_failure_of_the_sink_is_no_lack_of_memory(self):
         exporter = f'path: "{built(SEGMENTS)}", args: {{ defect: leaves-errno }}'
         more = "verify: brief\nfaults: [{ at: 2s, fault: sink.down, for: 4s }]"
-        self.run_of(0, self.scenario(exporter, more))
+        self.run_of(0, short_scenario(exporter, more))
 
 
 class CloseLimit(Runs):
     def closing(self, exporter, *faults, cluster=ONE_BROKER):
         faults += ("{ at: 8600ms, fault: broker.stop, target: all }",)
         more = f"{TOPIC}close: check\nfaults: [{', '.join(faults)}]"
-        return self.scenario(exporter, more, cluster)
+        return short_scenario(exporter, more, cluster)
 
     def in_outage(self, exporter, **keys):
         return self.closing(exporter, "{ at: 7s, fault: service.error }", **keys)
@@ -95,26 +97,22 @@ class CloseLimit(Runs):
         violation = self.blocked_close(run)
         self.assertIn("from close after 1 s", violation["message"])
         self.assertIn("--answers", run["replay"])
-        replayed = self.waggle(1, *shlex.split(run["replay"])[1:])
+        replayed = commands.waggle(*shlex.split(run["replay"])[1:], code=1)
         self.assertIn(violation["message"], replayed.stdout)
         self.assertIn(run["hash"], replayed.stdout)
 
 
 class WorkersUntil(Runs):
-    def write(self, workload, processes=""):
-        (self.folder / "s.yaml").write_text(
-            small_cluster.stated(
-                f"apiVersion: waggle/v1alpha1\nname: s\ncluster: {{ {ONE_BROKER} }}\n"
-                "verify: brief\nexporters: [{ id: mine, type: recorder }]\n"
-                f"{processes}\nworkload: [{workload}]\n"
-            )
+    def scenario_with(self, workload, processes=""):
+        return commands.write_scenario(
+            f"cluster: {{ {ONE_BROKER} }}\nverify: brief\n"
+            f"exporters: [{{ id: mine, type: recorder }}]\n{processes}\nworkload: [{workload}]\n"
         )
-        return "s.yaml"
 
     def test_later_jobs_stay_open(self):
         def open_instances(workers):
             load = f"{{ process: one-task, rate: 2/s, until: 10s, workers: {{ {workers} }} }}"
-            counters = self.run_of(0, self.write(load))["counters"]
+            counters = self.run_of(0, self.scenario_with(load))["counters"]
             return counters["client.instancesCreated"] - counters["client.jobsCompleted"]
 
         self.assertEqual(open_instances("timeout: 1s"), 0)
@@ -127,5 +125,5 @@ class WorkersUntil(Runs):
             [load + ", { process: one-task, until: 10s }"],
             [load.replace("one-task", "canary"), f"processes: [{{ bpmn: {model} }}]"],
         ):
-            said = self.waggle(2, "check", self.write(*words)).stderr
+            said = commands.waggle("check", self.scenario_with(*words), code=2).stderr
             self.assertIn("`workers.until` requires a single workload of `one-task`", said)

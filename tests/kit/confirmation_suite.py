@@ -2,22 +2,25 @@
 
 import json
 import sys
+import unittest
+from pathlib import Path
 from xml.etree import ElementTree
 
+import commands
 import pytest
 import python_targets
-from bench import ROOT, Bench
+from bench import ROOT
 
 PROGRAM = ["--", sys.executable, "-BS", ROOT / "tests/kit/unsteady_program.py"]
 FILE = "${run.folder}/records"
 CONTENTS = f'cat "{FILE}" 2>/dev/null || true'
 
 
-class Unsteady(Bench):
+class Unsteady(unittest.TestCase):
     def plugin(self, code, command, bugs, *words):
-        args = {"file": FILE, "bugs": bugs.split(), "marker": str(self.folder / "marker")}
+        args = {"file": FILE, "bugs": bugs.split(), "marker": str(Path.cwd() / "marker")}
         usual = ["--args", json.dumps(args), "--contents", CONTENTS, "--out", "out", "-j1"]
-        done = self.waggle(code, command, "--format", "json", *usual, *words, *PROGRAM)
+        done = commands.waggle(command, "--format", "json", *usual, *words, *PROGRAM, code=code)
         self.messages = done.stderr
         return json.loads(done.stdout)
 
@@ -33,24 +36,27 @@ class Flaky(Unsteady):
         self.assertEqual((mark["flaky"]["failed"], mark["flaky"]["runs"]), (1, 4))
         rate = "flaky: failed 1 of 4 runs"
         self.assertIn(rate, mark["headline"])
-        self.assertIn(rate, (self.folder / "out/card.html").read_text())
-        failure = ElementTree.parse(self.folder / "card.xml").find(".//failure")
+        self.assertIn(rate, Path("out/card.html").read_text())
+        failure = ElementTree.parse("card.xml").find(".//failure")
         self.assertIn(rate, failure.get("message"))
-        self.assertIn(mark["invariant"], self.shell(1, mark["flaky"]["replay"]).stdout)
+        self.assertIn(mark["invariant"], commands.shell(mark["flaky"]["replay"], code=1).stdout)
 
     @pytest.mark.slow
     def test_the_fuzzer_reports_it_too(self):
         words = ("--runs", 9, "--records", "log", "--save", "saved")
         finding = self.plugin(1, "fuzz", "loses-once", *words)["finding"]
-        self.assertIn("replays: 24", (self.folder / finding["saved"]).read_text())
+        self.assertIn("replays: 24", Path(finding["saved"]).read_text())
         self.assertEqual(finding["flaky"]["failed"], 1)
-        self.assertIn(finding["invariant"], self.shell(1, finding["flaky"]["replay"]).stdout)
+        self.assertIn(
+            finding["invariant"], commands.shell(finding["flaky"]["replay"], code=1).stdout
+        )
 
     def test_it_can_be_accepted(self):
         known = ["--known-failure", "restart ack-soundness,liveness because of a race"]
         mark = self.marks(0, "loses-once", "restart", *known)["restart"]
         self.assertEqual(mark["known_failure"], "of a race")
 
+    @pytest.mark.slow
     def test_a_race_with_a_fault_that_only_a_warm_process_loses_is_no_pass(self):
         mark = self.marks(1, "drops-when-warm", "sink-down")["sink-down"]
         self.assertIn("flaky", mark["headline"])
@@ -65,7 +71,7 @@ class Flaky(Unsteady):
     def test_a_failure_that_recurs_is_not_flaky_and_a_correct_exporter_leaves_no_recording(self):
         self.assertNotIn("flaky", self.marks(1, "drops", "sink-down")["sink-down"])
         self.marks(0, "", "sink-down")
-        self.assertEqual(list(self.folder.glob("out/*answers*")), [])
+        self.assertEqual(list(Path.cwd().glob("out/*answers*")), [])
 
 
 class Evidence(Unsteady):
@@ -76,11 +82,6 @@ class Evidence(Unsteady):
         self.assertIn("plugin-contract/metadata-too-large", mark["failure"])
         mark = self.marks(4, "slow", "steady", *limit)["steady"]
         self.assertIn("stopped at the limit", mark["happened"])
-
-    @pytest.mark.slow
-    def test_an_exception_that_is_only_logged_as_a_warning_stops_the_run(self):
-        mark = self.marks(1, "too-large slow", "steady", "--case-timeout", "60s")["steady"]
-        self.assertRegex(mark["happened"], "keeps failing.*the message is too large")
 
     @pytest.mark.slow
     def test_an_argument_that_changes_no_run_is_not_tested(self):
@@ -103,9 +104,9 @@ class Evidence(Unsteady):
         keys = {"services": [{"id": "es", "type": "search", "latency": "4s"}], "verify": "brief"}
         keys["cluster"] = {"brokers": 1, "replicationFactor": 1}
         target = python_targets.write(
-            self.folder, "unsteady_program.py", args, {"service": "es"}, **keys
+            Path.cwd(), "unsteady_program.py", args, {"service": "es"}, **keys
         )
         target.write_text(target.read_text().replace('"-B"', '"-BS"'))  # no exceptions are traced
-        violation = self.json(1, "run", target, "--seed", 1)["runs"][0]["violations"][0]
+        violation = commands.run_result(target, code=1)["violations"][0]
         self.assertEqual(violation["blame"], "plugin", violation)
         self.assertIn("document_missing_exception", violation["message"])

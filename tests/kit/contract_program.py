@@ -1,16 +1,17 @@
 """A program that uses the whole contract of Zeebe 8.10, with a file as its sink."""
 
-import json
 import os
 import sys
 from pathlib import Path
+
+import host
 
 TIMER = {"do": "schedule", "timer": 1, "delayNs": 10**9}
 
 
 def ask(call, *actions):
-    print(json.dumps({"call": call["call"], "actions": actions}), flush=True)
-    return json.loads(sys.stdin.readline())["results"]
+    host.send({"call": call["call"], "actions": actions})
+    return host.loads(sys.stdin.buffer.readline())["results"]
 
 
 def configure(call, state):
@@ -72,7 +73,11 @@ HANDLERS = {"open": open_it, "timer": flush} | {
     handler.__name__: handler for handler in (configure, export, accept, purge)
 }
 instances: dict[int, dict] = {}
-for given in map(json.loads, sys.stdin):
+
+
+def respond(given):
     handler = HANDLERS.get(given["do"], lambda *_: {})
-    response = handler(given, instances.setdefault(given["instance"], {}))
-    print(json.dumps({"call": given["call"], "result": "ok", **response}), flush=True)
+    return handler(given, instances.setdefault(given["instance"], {}))
+
+
+host.serve_calls(respond)

@@ -2,10 +2,12 @@
 
 import json
 import sys
+import unittest
+from pathlib import Path
 
+import commands
 import pytest
-import small_cluster
-from bench import BUGGY, ROOT, Bench, built
+from bench import BUGGY, ROOT, built, inline, short_scenario
 
 LOAN = ROOT / "scenarios/processes/loan.bpmn"
 SOURCE = ROOT / "tests/kit/contract.c"
@@ -19,30 +21,32 @@ def program(args=""):
     )
 
 
-class Contract(Bench):
+class Contract(unittest.TestCase):
     def marks(self, code, version, only, *words):
         usual = ("--leaks", "ignore", "--shrink", "off", "-j1")
         words = ("--zeebe-version", version, "--only", only, *usual, *words)
-        return {one["name"]: one for one in self.json(code, "test", *words)["situations"]}
+        return {
+            one["name"]: one for one in commands.report("test", *words, code=code)["situations"]
+        }
 
     def verdicts(self, *words):
         return {one["verdict"] for one in self.marks(0, "8.10", CASES, *words).values()}
 
     def run_once(self, code, version, args, more="", keys=""):
         cluster = f'version: "{version}", brokers: 1, replicationFactor: 1, logSegmentSize: 64KiB'
-        path = self.scenario(f'path: "{built(SOURCE)}", args: {{ {args} }}{keys}', more, cluster)
-        return self.json(code, "run", path, "--seed", 1)["runs"][0]
+        path = short_scenario(f'path: "{built(SOURCE)}", args: {{ {args} }}{keys}', more, cluster)
+        return commands.run_result(path, code=code)
 
     @pytest.mark.slow
     def test_a_correct_plugin_passes_in_process_and_isolated(self):
         self.assertEqual(self.verdicts(built(SOURCE)), {"passed"})
-        isolated = self.scenario(f'path: "{built(SOURCE)}", isolate: process')
+        isolated = short_scenario(f'path: "{built(SOURCE)}", isolate: process')
         self.assertEqual(self.verdicts(isolated), {"passed"})
 
     @pytest.mark.slow
     def test_a_plugin_without_purge_runs_with_8_10_in_process_and_isolated(self):
         for more in "", ", isolate: process":
-            target = self.scenario(f'path: "{built(BUGGY)}", args: {{ bug: none }}{more}')
+            target = short_scenario(f'path: "{built(BUGGY)}", args: {{ bug: none }}{more}')
             marks = self.marks(0, "8.10", "restart,purge", target)
             self.assertEqual(marks["restart"]["verdict"], "passed")
             self.assertRegex(marks["purge"]["happened"], "does not use purge: .* outlives")
@@ -98,6 +102,7 @@ class Contract(Bench):
             self.assertEqual({entry["check"] for entry in run.get("not_checked", [])}, missing)
             self.assertEqual("exporter.reopens" in run["counters"], version == "8.10")
 
+    @pytest.mark.slow
     def test_an_exporter_that_relies_on_a_missing_filter_is_not_blamed(self):
         violations = self.run_once(1, "8.6", "")["violations"]
         self.assertEqual({each["blame"] for each in violations}, {"configuration"})
@@ -105,22 +110,18 @@ class Contract(Bench):
 
     def test_an_unknown_argument_stops_only_a_broker_of_8_10(self):
         words = ("plugin", "info", built(SOURCE), "--args", "typo: 1", "--zeebe-version")
-        self.assertIn("strictConfiguration", self.waggle(0, *words, "8.9").stdout)
-        self.assertIn('unknown argument "typo"', self.waggle(2, *words, "8.10").stderr)
+        self.assertIn("strictConfiguration", commands.waggle(*words, "8.9").stdout)
+        self.assertIn('unknown argument "typo"', commands.waggle(*words, "8.10", code=2).stderr)
 
     def test_filtering_a_position_that_recurs_after_a_purge_is_no_violation(self):
         steps = "steps: [{ at: 20s, do: takeSnapshot }, { at: 25s, do: purge }]"
-        path = self.folder / "recur.yaml"
-        path.write_text(
-            small_cluster.stated(
-                "apiVersion: waggle/v1alpha1\nname: recur\n"
-                'cluster: { version: "8.10", brokers: 1, replicationFactor: 1,'
-                " logSegmentSize: 64KiB }\n"
-                "workload: [{ process: one-task, rate: 2/s, until: 30s, variables: 16B }]\n"
-                f'exporters: [{{ id: mine, path: "{built(SOURCE)}" }}]\n{steps}\n'
-            )
+        path = commands.write_scenario(
+            'cluster: { version: "8.10", brokers: 1, replicationFactor: 1,'
+            " logSegmentSize: 64KiB }\n"
+            "workload: [{ process: one-task, rate: 2/s, until: 30s, variables: 16B }]\n"
+            f'exporters: [{{ id: mine, path: "{built(SOURCE)}" }}]\n{steps}\n'
         )
-        run = self.json(0, "run", path, "--seed", 1)["runs"][0]
+        run = commands.run_result(path)
         self.assertEqual(run["duplicates"][0]["count"], 0)
 
     @pytest.mark.slow
@@ -139,12 +140,12 @@ class Contract(Bench):
 
 # Stores jobs in the search service with its own client. Its argument is its purge's query.
 SEARCH_PROGRAM = """
-import json, sys, urllib.request
+import host, json, urllib.request
 def post(path, body):
     headers = {"Content-Type": "application/json"}
     urllib.request.urlopen(urllib.request.Request(sys.argv[1] + path, body.encode(), headers))
-for call in map(json.loads, sys.stdin):
-    reply = {"call": call["call"], "result": "ok"}
+def respond(call):
+    reply = {}
     if call["do"] == "configure":
         reply["features"] = ["purge", "instances"]
         reply["actions"] = [{"do": "filter", "recordTypes": ["EVENT"], "valueTypes": ["JOB"]}]
@@ -155,15 +156,14 @@ for call in map(json.loads, sys.stdin):
         reply["actions"] = [{"do": "ack", "position": record["position"]}]
     elif call["do"] == "purge":
         post("/jobs/_delete_by_query?refresh=true", '{"query": %s}' % sys.argv[2])
-    print(json.dumps(reply), flush=True)
+    return reply
+host.serve_calls(respond)
 """
 
 
-class PurgeOfSinks(Bench):
+class PurgeOfSinks(unittest.TestCase):
     def run_once(self, code, service, exporters, **keys):
         scenario = {
-            "apiVersion": "waggle/v1alpha1",
-            "name": "purge",
             "cluster": {"version": "8.8", "brokers": 1, "replicationFactor": 1, "partitions": 2},
             "workload": [{"process": "one-task", "rate": "2/s", "until": "12s", "trickle": "2s"}],
             "services": [{"id": "db", "type": service}] if service else [],
@@ -174,9 +174,8 @@ class PurgeOfSinks(Bench):
             "verify": "brief",
             **keys,
         }
-        (self.folder / "purge.yaml").write_text(small_cluster.stated(json.dumps(scenario)))
-        words = ("purge.yaml", "--seed", 1, "--out", service or "out")
-        return self.json(code, "run", *words)["runs"][0]
+        path = commands.write_scenario(scenario, "purge.yaml")
+        return commands.run_result(path, "--out", service or "out", code=code)
 
     def test_exporters_empty_their_service_during_a_run_and_after_it(self):
         recorder = {"type": "recorder"}
@@ -195,9 +194,8 @@ class PurgeOfSinks(Bench):
 
     @pytest.mark.slow
     def test_a_purge_over_http_must_delete_the_records_of_all_partitions(self):
-        (self.folder / "search.py").write_text(SEARCH_PROGRAM)
         for code, query in (0, {"match_all": {}}), (1, {"term": {"partitionId": 1}}):
-            command = [sys.executable, "search.py", "${sink.url}", json.dumps(query)]
+            command = inline(SEARCH_PROGRAM, "${sink.url}", json.dumps(query))
             exporter = {"type": "stdio", "command": command}
             run = self.run_once(code, "search", [exporter], contract="purge")
             self.assertEqual(run["counters"].get("exporter.purgesChecked", 0), 1 - code)
@@ -207,19 +205,19 @@ class PurgeOfSinks(Bench):
     def test_ndjson_deletes_its_files(self):
         run = self.run_once(0, None, [{"type": "ndjson"}], steps=[{"at": "6s", "do": "purge"}])
         self.assertEqual(run["counters"]["exporter.purgesChecked"], 1)
-        (written,) = self.folder.glob("out/**/partition-1.ndjson")
+        (written,) = Path.cwd().glob("out/**/partition-1.ndjson")
         positions = [json.loads(line)["position"] for line in written.read_text().splitlines()]
         self.assertEqual(positions.count(1), 1)
 
 
-class VersionOption(Bench):
+class VersionOption(unittest.TestCase):
     def card_version(self, *words):
-        card = self.json(0, "test", *words, "--only", "steady", "--out", "out")
-        written = (self.folder / "out/steady.yaml").read_text()
+        card = commands.report("test", *words, "--only", "steady", "--out", "out")
+        written = Path("out/steady.yaml").read_text()
         return card["zeebe_version"], f'version: "{card["zeebe_version"]}"' in written
 
     def test_the_option_wins_over_the_scenario_which_wins_over_the_default(self):
-        scenario = self.scenario("type: recorder", cluster='version: "8.8"')
+        scenario = short_scenario("type: recorder", cluster='version: "8.8"')
         self.assertEqual(self.card_version("recorder"), ("8.10", True))
         self.assertEqual(self.card_version("recorder", "--zeebe-version", "8.6"), ("8.6", True))
         self.assertEqual(self.card_version(scenario), ("8.8", True))
@@ -229,23 +227,25 @@ class VersionOption(Bench):
         default, option = ("--default-zeebe-version", "8.10"), ("--zeebe-version", "8.7")
         self.assertEqual(self.card_version("recorder", *default), ("8.10", True))
         self.assertEqual(self.card_version("recorder", *option, *default), ("8.7", True))
-        scenario = self.scenario("type: recorder")
+        scenario = short_scenario("type: recorder")
         self.assertEqual(self.card_version(scenario, *default), ("8.10", True))
-        scenario = self.scenario("type: recorder", cluster='version: "8.6"')
+        scenario = short_scenario("type: recorder", cluster='version: "8.6"')
         self.assertEqual(self.card_version(scenario, *default), ("8.6", True))
         self.assertEqual(self.card_version(scenario, *default, *option), ("8.7", True))
 
     @pytest.mark.slow
     def test_a_bpmn_file_runs_and_replays_with_the_version(self):
         words = ("--bpmn", LOAN, "--seed", 1, "--out", "out", "--zeebe-version", "8.10")
-        run = self.json(0, "run", *words)["runs"][0]
-        self.assertIn('version: "8.10"', (self.folder / "out/scenarios/bpmn-loan.yaml").read_text())
+        run = commands.report("run", *words)["runs"][0]
+        self.assertIn('version: "8.10"', Path("out/scenarios/bpmn-loan.yaml").read_text())
         self.assertTrue(run["replay"].endswith(" --zeebe-version 8.10"))
-        replayed = self.waggle(0, *run["replay"].split()[1:], "--format", "json")
+        replayed = commands.waggle(*run["replay"].split()[1:], "--format", "json")
         self.assertIn(run["hash"], replayed.stdout)
 
     def test_unknown_versions_and_scenarios_of_another_version_are_rejected(self):
-        done = self.waggle(2, "plugin", "info", "recorder", "--zeebe-version", "8.1")
+        done = commands.waggle("plugin", "info", "recorder", "--zeebe-version", "8.1", code=2)
         self.assertIn("8.6|8.7|8.8|8.9|8.10", done.stderr)
-        done = self.waggle(2, "run", self.scenario("type: recorder"), "--zeebe-version", "8.8")
+        done = commands.waggle(
+            "run", short_scenario("type: recorder"), "--zeebe-version", "8.8", code=2
+        )
         self.assertIn("cluster.version", done.stderr)

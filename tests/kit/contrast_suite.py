@@ -4,11 +4,14 @@ The exporters are in sixth_set. Their scenarios are small versions of the card's
 """
 
 import json
+import os
+import unittest
+from pathlib import Path
 
+import commands
 import pytest
 import python_packages
 import python_targets
-from bench import Bench
 
 pytestmark = pytest.mark.slow
 
@@ -19,13 +22,13 @@ FROZEN_LEADER = {
 }
 
 
-class Contrast(Bench):
+class Contrast(unittest.TestCase):
     def target(self, program, args, sink, **keys):
-        self.environment["WAGGLE_VERBOSE"] = "0"
+        os.environ["WAGGLE_VERBOSE"] = "0"
         load = {"process": "one-task", "burst": {"size": 3, "every": "2s"}, "until": "3s"}
         usual = {"cluster": {"brokers": 1, "replicationFactor": 1}, "workload": [load]}
         keys = usual | {"verify": "brief"} | keys
-        return python_targets.write(self.folder, f"sixth_set/{program}", args, sink, **keys)
+        return python_targets.write(Path.cwd(), f"sixth_set/{program}", args, sink, **keys)
 
     def bulks(self, defect):
         args = {"url": "${sink.url}", "defect": defect}
@@ -38,8 +41,8 @@ class Contrast(Bench):
     def finding(self, target):
         """The evidence, and under `screen` the output without line breaks."""
         options = ["--seed", "1", "--shrink", "off", "--reporter", "json=result.json"]
-        screen = " ".join(self.waggle(1, "run", target, *options).stdout.split())
-        (run,) = json.loads((self.folder / "result.json").read_text())["runs"]
+        screen = " ".join(commands.waggle("run", target, *options, code=1).stdout.split())
+        (run,) = json.loads(Path("result.json").read_text())["runs"]
         return run["evidence"] | {"screen": screen}
 
     def test_a_record_that_was_in_no_request(self):
@@ -50,7 +53,9 @@ class Contrast(Bench):
 
     def test_one_bug_is_one_finding_whichever_fault_provokes_it(self):
         names = "service-errors,service-busy"
-        card = self.json(1, "test", self.bulks("rest-dropped"), "--only", names, "--shrink", "off")
+        card = commands.report(
+            "test", self.bulks("rest-dropped"), "--only", names, "--shrink", "off", code=1
+        )
         self.assertEqual((card["failed"], card["findings"]), (2, 1))
         self.assertEqual({one["evidence"]["fate"] for one in card["situations"]}, {"not-repeated"})
 
@@ -89,7 +94,9 @@ class Contrast(Bench):
     def test_a_former_leader_that_overwrites_rows_after_a_harmless_warning(self):
         args = {"file": "${sink.database}", "warn": "an option is deprecated"}
         target = self.target("last_write.py", args, {"database": "sqlite"}, **FROZEN_LEADER)
-        card = self.waggle(1, "test", target, "--only", "frozen-leader", "--shrink", "off").stdout
+        card = commands.waggle(
+            "test", target, "--only", "frozen-leader", "--shrink", "off", code=1
+        ).stdout
         self.assertRegex(card, r"the former leader wrote after\s+its\s+successor")
         self.assertIn("Let the sink reject older writes", card)
         self.assertNotIn("deprecated", card)
@@ -109,9 +116,11 @@ class Contrast(Bench):
         self.assertNotIn("SETINFO", screen)
 
     def test_a_finding_that_is_not_shrunk_quotes_no_record(self):
-        self.environment["WAGGLE_VERBOSE"] = "0"
+        os.environ["WAGGLE_VERBOSE"] = "0"
         args = {"defects": ["error"], "valueTypes": ["JOB", "ERROR"]}
-        target = python_targets.write(self.folder, "picky_program.py", args, {})
-        card = self.waggle(1, "test", target, "--only", "odd-texts", "--shrink", "off").stdout
+        target = python_targets.write(Path.cwd(), "picky_program.py", args, {})
+        card = commands.waggle(
+            "test", target, "--only", "odd-texts", "--shrink", "off", code=1
+        ).stdout
         self.assertRegex(card, r"inputs +no fault; \d+ generated records\n")
         self.assertNotIn("valueType", card)

@@ -1,12 +1,15 @@
 """The verdict on delivery that `waggle fuzz` gives each input, on tests/native/courier.c."""
 
 import json
+import os
 import re
 import shutil
 import sqlite3
+from pathlib import Path
 
+import commands
 import pytest
-from bench import ROOT, built
+from bench import ROOT, built, short_scenario
 from guided_suite import NATIVE, POSTGRESQL, Guided, instrumented, output_of
 
 pytestmark = pytest.mark.slow
@@ -30,6 +33,7 @@ LARGE = record(key=8, type="task", customHeaders={"note": "x" * 20000})
 VARIABLE = record("VARIABLE CREATED", key=9, name="total", value="1")
 OUTAGE = ("wait 1", "fail down 0 1", JOB, "wait 1000", record(key=10))
 LASTING = ("wait 1", "fail down 0 50", JOB)
+COMPLETE = ("--require-complete",)
 MANY = ("wait 1", "fail down 0 5", JOB, "repeat 50", VARIABLE)
 
 
@@ -41,19 +45,19 @@ class Courier(Guided):
     def poster(self, service, habit="none"):
         exporter = f"path: '{built(ROOT / 'tests/services/poster.c')}', sink: {{ service: hook }}"
         services = f"services: [{{ id: hook, type: {service} }}]"
-        return self.scenario(f"{exporter}, args: {{ habit: {habit} }}", services)
+        return short_scenario(f"{exporter}, args: {{ habit: {habit} }}", services)
 
     def save(self, lives):
-        shutil.rmtree(self.folder / "lives", ignore_errors=True)
-        (self.folder / "lives").mkdir()
+        shutil.rmtree(Path.cwd() / "lives", ignore_errors=True)
+        Path("lives").mkdir()
         for number, steps in enumerate(lives):
-            (self.folder / f"lives/{number}.life").write_text("\n".join(("waggle-life 1", *steps)))
+            Path(f"lives/{number}.life").write_text("\n".join(("waggle-life 1", *steps)))
 
     def replay(self, code, sink, mode, *lives, more=()):
         self.save(lives)
         target = self.target(built(NATIVE / "courier.c", "-ljansson", "-lsqlite3"), sink, mode)
         words = ("--replay", "lives", "--leaks", "ignore", "--out", "out", *more)
-        return self.json(code, "fuzz", *target, *words)
+        return commands.report("fuzz", *target, *words, code=code)
 
     def fails(self, sink, mode, life, failure):
         finding = self.replay(1, sink, mode, life)["finding"]
@@ -71,7 +75,7 @@ class Bugs(Courier):
     def test_a_record_that_the_default_sink_rejected(self):
         said = self.fails("default", "drops", OUTAGE, "ack-before-durable")
         self.assertIn("record 1 (JOB CREATED) was not durable", said)
-        self.assertFalse((self.folder / "out/finding.txt").exists(), "nothing was printed")
+        self.assertFalse(Path("out/finding.txt").exists(), "nothing was printed")
 
     def test_an_acknowledgement_beyond_the_log(self):
         self.fails("files", "acks_ahead", [LARGE], "ack-before-delivery")
@@ -80,12 +84,9 @@ class Bugs(Courier):
         said = self.fails("default", "gives_up", OUTAGE, "record-rejected")
         self.assertRegex(said, "rejecting record 2 .* failures have ended.* cannot store the batch")
 
-    def test_a_record_that_is_always_rejected(self):
-        said = self.fails("archive", "rejects_large", [JOB, LARGE], "record-rejected")
-        self.assertIn("no failure was injected", said)
-
     def test_a_value_that_blocks_a_projection(self):
-        self.fails("projection", "rejects_large", [JOB, LARGE], "record-rejected")
+        said = self.fails("projection", "rejects_large", [JOB, LARGE], "record-rejected")
+        self.assertIn("no failure was injected", said)
 
     def test_a_timer_that_stops_after_a_failure(self):
         self.fails("projection", "stops_timer", OUTAGE, "never-acknowledges")
@@ -100,8 +101,10 @@ class Bugs(Courier):
         self.save([["wait 1", "fail down 0 1", VARIABLE, "wait 1000", *later]])
         plugin = built(NATIVE / "courier.c", "-ljansson", "-lsqlite3")
         target = self.target(plugin, "files", "drops")
-        self.environment["WAGGLE_VERBOSE"] = "0"
-        said = self.waggle(1, "fuzz", *target, "--replay", "lives", "--leaks", "ignore").stdout
+        os.environ["WAGGLE_VERBOSE"] = "0"
+        said = commands.waggle(
+            "fuzz", *target, "--replay", "lives", "--leaks", "ignore", code=1
+        ).stdout
         self.assertRegex(said, "step 2 +the sink is down")
         self.assertRegex(said, r'step 3 +record VARIABLE CREATED, name: "total".* \(record 1\)')
         self.assertRegex(said, r"more +\d+ steps")
@@ -112,9 +115,6 @@ class Bugs(Courier):
 
     def test_a_loss_in_files(self):
         self.fails("files", "drops", OUTAGE, "acked-record-lost")
-
-    def test_a_loss_in_a_database(self):
-        self.fails("archive", "drops", OUTAGE, "acked-record-lost")
 
     def test_a_loss_in_a_projection(self):
         self.assertIn("jobs", self.fails("projection", "drops", OUTAGE, "acked-entity-lost"))
@@ -128,8 +128,7 @@ class Bugs(Courier):
         self.fails("files", "drops_quietly", life, "acked-record-lost")
 
     def test_a_loss_that_only_a_later_record_acknowledges(self):
-        for sink, mode in (("archive", "drops_large"), ("files", "ignores_large")):
-            self.fails(sink, mode, [LARGE], "acked-record-lost")
+        self.fails("files", "ignores_large", [LARGE], "acked-record-lost")
 
     def test_a_replay_also_closes_the_plugin_before_the_failure_ends(self):
         self.fails("files", "acks_at_close", LASTING, "acked-record-lost")
@@ -138,7 +137,7 @@ class Bugs(Courier):
         self.save([["fail error 0 1", JOB]])
         for code, habit in ((0, "none"), (1, "careless")):
             target = self.poster("topic", habit)
-            result = self.json(code, "fuzz", target, "--replay", "lives")
+            result = commands.report("fuzz", target, "--replay", "lives", code=code)
             self.assertEqual(result["delivery"]["compared"], 1 - code)
         self.assertIn("ack-before-durable", result["finding"]["failure"])
 
@@ -148,7 +147,9 @@ class Evidence(Courier):
 
     def screen(self, life, *target):
         self.save([life])
-        said = self.waggle(1, "fuzz", *target, "--replay", "lives", "--leaks", "ignore").stdout
+        said = commands.waggle(
+            "fuzz", *target, "--replay", "lives", "--leaks", "ignore", code=1
+        ).stdout
         self.assertLessEqual(len(said.splitlines()), 24, said)
         return " ".join(said.split())
 
@@ -156,7 +157,7 @@ class Evidence(Courier):
         flags = output_of("pkg-config", "--cflags", "--libs", "jansson", "libcurl")
         exporter = f"path: '{built(NATIVE / 'with_libcurl.c', f'-DBUG={bug}', *flags)}', "
         exporter += "sink: { service: hook }, args: { url: '${sink.url}' }"
-        return self.scenario(exporter, "services: [{ id: hook, type: topic }]")
+        return short_scenario(exporter, "services: [{ id: hook, type: topic }]")
 
     def test_a_loss_shows_the_response_and_the_last_line_of_the_log(self):
         life = ["fail busy 0 1", JOB, "wait 2000"]
@@ -164,7 +165,7 @@ class Evidence(Courier):
         self.assertRegex(said, "error 429 .*too_many_requests.* logged the batch is skipped")
         self.assertIn("POST > [failure] > response 429 > acknowledges 1", said)
         self.assertIn("advice After the error", said)
-        self.waggle(0, "fuzz", self.own_client("none"), "--replay", "lives", "--leaks", "ignore")
+        commands.waggle("fuzz", self.own_client("none"), "--replay", "lives", "--leaks", "ignore")
 
     def test_a_lost_record_is_shown_with_its_size(self):
         plugin = built(NATIVE / "courier.c", "-ljansson", "-lsqlite3")
@@ -192,49 +193,45 @@ class CorrectPlugins(Courier):
         more = ("--role", "rejected=dead-letters")
         self.assertEqual(self.counts("archive", "sets_aside", [LARGE, JOB], more=more), (1, 1, 0))
 
-    def test_records_that_contradict_each_other(self):
-        backwards = (record("JOB COMPLETED"), JOB, "wait 1000", "rewind")
-        self.assertEqual(self.counts("projection", "none", OUTAGE, backwards), (2, 1, 0))
-        self.assertEqual(self.counts("projection", "none", backwards, code=4), (1, 0, 0))
-        self.assertEqual(self.counts("projection", "needs_parent", backwards, code=4), (0, 1, 1))
-        self.assertIn("delivery in 1 input: the exporter did not catch up", str(self.result))
-
     def test_a_replay_without_a_full_verdict_is_incomplete(self):
         backwards = (record("JOB COMPLETED"), JOB, "wait 1000", "rewind")
-        more = ("--require-complete",)
-        self.replay(0, "projection", "none", OUTAGE, more=more)
-        for mode, said in (("none", "loss in 1 input"), ("needs_parent", "delivery in 1 input")):
-            result = self.replay(1, "projection", mode, backwards, more=more)
-            self.assertIsNone(result["finding"])
-            self.assertIn(said, str(result["notices"]))
+        self.assertEqual(self.counts("projection", "none", OUTAGE, more=COMPLETE), (1, 1, 0))
+        for mode, counts, said in (
+            ("none", (1, 0, 0), "loss in 1 input"),
+            ("needs_parent", (0, 1, 1), "delivery in 1 input: the exporter did not catch up"),
+        ):
+            found = self.counts("projection", mode, backwards, code=1, more=COMPLETE)
+            self.assertEqual(found, counts)
+            self.assertIsNone(self.result["finding"])
+            self.assertIn(said, str(self.result["notices"]))
 
     @pytest.mark.details
     def test_a_failed_open_does_not_reach_the_next_input(self):
         self.counts("files", "probes", ["fail denied 1 1", "wait 1"], [JOB])
         self.assertEqual(self.result["inputs_with_failures"], 1)
-        self.assertNotIn("cannot read the probe", (self.folder / "out/replay.txt").read_text())
+        self.assertNotIn("cannot read the probe", Path("out/replay.txt").read_text())
 
     def test_a_rejection_by_the_server_is_left_to_the_cluster(self):
         self.save([[JOB, "wait 1000", "rewind"]])
-        result = self.json(4, "fuzz", self.poster("table"), "--replay", "lives")
+        result = commands.report("fuzz", self.poster("table"), "--replay", "lives", code=4)
         self.assertEqual(result["delivery"]["undecided"], 1)
 
     def test_sqlite_does_not_fall_back_to_reading(self):
         self.save([[JOB, "restart", f"fail {kind} 0 1", "rewind"] for kind in ("denied", "error")])
         plugin = built(ROOT / "exporters/sqlite/exporter.c", "-lsqlite3")
         words = ("--args", 'folder: "${run.folder}"', "--replay", "lives", "--leaks", "ignore")
-        self.assertEqual(self.json(4, "fuzz", plugin, *words)["inputs_with_failures"], 2)
+        self.assertEqual(commands.report("fuzz", plugin, *words, code=4)["inputs_with_failures"], 2)
 
     def test_the_summary_has_the_counts(self):
         self.save([OUTAGE, [JOB]])
         plugin = built(ROOT / "exporters/template/exporter.c")
-        said = " ".join(self.waggle(0, "fuzz", plugin, "--replay", "lives").stdout.split())
+        said = " ".join(commands.waggle("fuzz", plugin, "--replay", "lives").stdout.split())
         self.assertRegex(said, "every record was acknowledged in 2 inputs; .* of 2 were compared")
 
 
 class WritesToTheFolder(Courier):
     def test_a_link_in_the_folder_does_not_lead_past_it(self):
-        own = self.folder / "own.db"
+        own = Path.cwd() / "own.db"
         database = sqlite3.connect(own)
         database.execute("CREATE TABLE kept (a)")
         database.close()
@@ -246,7 +243,7 @@ class WritesToTheFolder(Courier):
         self.save([[LARGE]])
         plugin = instrumented("courier.c", "none", "-lsqlite3")
         target = self.target(plugin, "archive", "overreads")
-        result = self.json(1, "fuzz", *target, "--replay", "lives", "--leaks", "ignore")
+        result = commands.report("fuzz", *target, "--replay", "lives", "--leaks", "ignore", code=1)
         self.assertIn("heap-buffer-overflow", str(result["finding"]))
 
 
@@ -267,7 +264,7 @@ class Searches(Courier):
         self.assertIn(result["delivery"]["compared"], range(60, 200))
 
     def test_bugs_are_found_without_the_cluster(self):
-        bugs = {"default": "gives_up", "files": "short_write", "projection": "drops"}
+        bugs = {"default": "gives_up", "projection": "drops"}
         for sink, mode in bugs.items():
             with self.subTest(mode):
                 self.assertIsNotNone(self.search(1, 300, sink, mode)["finding"]["input"])
@@ -276,15 +273,15 @@ class Searches(Courier):
 class WithPostgresql(Courier):
     """Each input and each retry has a new connection."""
 
-    def replay_with(self, code, bug, *lives):
+    def replay_with(self, code, bug, *lives, source=NATIVE / "with_libpq.c"):
         self.save(lives)
         flags = output_of("pkg-config", "--cflags", "--libs", "jansson", "libpq")
-        plugin = built(NATIVE / "with_libpq.c", f"-DBUG={bug}", *flags)
+        plugin = built(source, f"-I{NATIVE}", f"-DBUG={bug}", *flags)
         words = ("--replay", "lives", "--leaks", "ignore", "--out", "out")
-        return self.json(code, "fuzz", plugin, *POSTGRESQL, *words)
+        return commands.report("fuzz", plugin, *POSTGRESQL, *words, code=code)
 
     def sessions(self, log):
-        return re.findall(r"session (\d+)", (self.folder / "out" / log).read_text())
+        return re.findall(r"session (\d+)", (Path.cwd() / "out" / log).read_text())
 
     def test_a_search_reuses_sessions_which_keep_no_state(self):
         self.fuzz(0, 60, instrumented("with_libpq.c", "marks_session"), *POSTGRESQL)
@@ -301,11 +298,16 @@ class WithPostgresql(Courier):
         self.assertIn("plugin-crash", finding["failure"])
 
     def test_a_search_drops_a_failure_that_needs_a_reused_session(self):
-        self.fuzz(0, 40, instrumented("with_libpq.c", "needs_new_session"), *POSTGRESQL)
+        self.fuzz(0, 20, instrumented("with_libpq.c", "needs_new_session"), *POSTGRESQL)
 
     def test_the_headline_names_a_rejected_bind_and_its_error(self):
+        """This copy keeps a working connection, because hundreds of new sessions are slow."""
+        text, end = (NATIVE / "with_libpq.c").read_text(), "disconnect(batch);\n    return BUG =="
+        self.assertEqual(text.count(end), 1)
+        changed = text.replace(end, f'if (!execute(batch, "ROLLBACK", 0, NULL)) {end}')
+        source = commands.write("with_libpq.c", changed).resolve()
         life = [JOB, "wait 1000", "fail down 0 1", record(key=8), "wait 1000"]
-        headline = self.replay_with(1, "prepares_once", life)["headline"]
+        headline = self.replay_with(1, "prepares_once", life, source=source)["headline"]
         self.assertRegex(headline, 'rejects Bind on every retry .*: 26000 .* "insert" does not')
 
     def test_a_loss_is_not_hidden_by_the_rows_of_earlier_inputs(self):

@@ -7,10 +7,13 @@ import json
 import shutil
 import subprocess
 import sys
+import unittest
+from pathlib import Path
 
 import cases
+import commands
 import pytest
-from bench import DATA, SCRATCH, VERDICT_ONLY, Bench
+from bench import DATA, SCRATCH, VERDICT_ONLY
 
 # isort: split
 import sink_servers
@@ -28,20 +31,20 @@ DEFECTS = {
 }
 
 
-class Examples(Bench):
+class Examples(unittest.TestCase):
     def mark(self, code, name, *words):
-        card = self.json(code, "test", "--only", name, *VERDICT_ONLY, *words)
+        card = commands.report("test", "--only", name, *VERDICT_ONLY, *words, code=code)
         return next(one for one in card["situations"] if one["name"] == name)
 
 
 @cases.with_data("exporter-bugs")
 class Python(Examples):
     def copy_of(self, name, fixed):
-        shutil.copytree(DATA / "exporter-bugs", self.folder, dirs_exist_ok=True)
+        shutil.copytree(DATA / "exporter-bugs", Path.cwd(), dirs_exist_ok=True)
         # Their shared HTTP client has no timeout, which the card rightly reports as a defect.
-        client = self.folder / "posting.py"
+        client = Path.cwd() / "posting.py"
         client.write_text(client.read_text().replace('"/")[2])', '"/")[2], timeout=2)'))
-        path = self.folder / f"{name}.yaml"
+        path = Path.cwd() / f"{name}.yaml"
         text = path.read_text().replace("[python3,", f"[{sys.executable},")
         if name == "counts-twice":
             text = text.replace("      contents:", f"      state: {COUNTS}\n      contents:")
@@ -60,7 +63,7 @@ class Python(Examples):
             with self.subTest(name):
                 path = self.copy_of(name, True)
                 self.assertNotEqual(self.mark(0, case, path)["verdict"], "skipped")
-                self.waggle(0, "test", path, *["--quick"] * (name != "partial-bulk"))
+                commands.waggle("test", path, *["--quick"] * (name != "partial-bulk"))
 
 
 def guard_timer(source):
@@ -120,7 +123,7 @@ class Java(Examples):
 
     def http(self, args):
         text = (DATA / "java/http.yaml").read_text().replace("target/exporters.jar", str(jar()))
-        (self.folder / "http.yaml").write_text(text.replace("bug: NONE", args))
+        Path("http.yaml").write_text(text.replace("bug: NONE", args))
         return ["http.yaml"]
 
     def test_files(self):
@@ -146,11 +149,11 @@ class Java(Examples):
         happened = self.mark(1, "steady", *files("NEW_GETTER"))["happened"]
         self.assertIn("(blame: configuration)", happened)
         self.assertIn("exporter API 8.6 has no ProcessInstanceRecordValue.getElement", happened)
-        refused = self.waggle(2, "test", *files("NEW_VALUE_TYPE"))
+        refused = commands.waggle("test", *files("NEW_VALUE_TYPE"), code=2)
         self.assertIn("exporter API 8.6 has no ValueType.RESOURCE", refused.stderr)
 
     def test_a_provided_library_is_named_in_the_class_path(self):
-        refused = self.waggle(2, "test", *files("PROVIDED_LIBRARY"))
+        refused = commands.waggle("test", *files("PROVIDED_LIBRARY"), code=2)
         self.assertRegex(refused.stderr, "JavaTimeModule .* to classPath")
         library = ["--class-path", f"{fetch('java-time')}/*"]
         mark = self.mark(0, "steady", *files("PROVIDED_LIBRARY"), *library)

@@ -2,18 +2,20 @@
 
 import json
 import re
+import unittest
+from pathlib import Path
 
+import commands
 import pytest
 import python_targets
-from bench import Bench
 
 
-class Findings(Bench):
+class Findings(unittest.TestCase):
     def failures(self, defects, names, shrink="10m"):
         args = {"defects": defects, "valueTypes": ["JOB", "ERROR"]}
-        target = python_targets.write(self.folder, "picky_program.py", args, {})
+        target = python_targets.write(Path.cwd(), "picky_program.py", args, {})
         options = ["--only", names, "--shrink", shrink, "--format", "json", "--out", "out"]
-        card = json.loads(self.waggle(1, "test", target, *options, "-j", 1).stdout)
+        card = json.loads(commands.waggle("test", target, *options, "-j", 1, code=1).stdout)
         return {one["name"]: one for one in card["situations"] if one["verdict"] == "failed"}
 
     @pytest.mark.slow
@@ -22,13 +24,14 @@ class Findings(Bench):
         self.assertRegex(found["kill"]["inputs"], r"^broker.kill at [^;]+; takeSnapshot at [^;]+$")
         self.assertTrue(found["kill"]["needs_all_inputs"])
         self.assertIn(
-            "ack-soundness", self.shell(1, found["kill"]["repeat"] + " --shrink off").stdout
+            "ack-soundness",
+            commands.shell(found["kill"]["repeat"] + " --shrink off", code=1).stdout,
         )
         self.assertEqual(found["metadata-round-trip"]["same_cause_as"], "kill")
         self.assertIsNone(found["odd-texts"]["same_cause_as"])
         self.assertRegex(found["odd-texts"]["inputs"], "^no fault; the record ")
         self.assertEqual(found["odd-texts"]["evidence"]["field"], "errorMessage")
-        page = (self.folder / "out/card.html").read_text()
+        page = Path("out/card.html").read_text()
         self.assertIn("2 findings in 3 of 3 cases", page)
         self.assertRegex(page, "(?s)Broker 0 was killed.*>open, on broker 0<.*>acknowledges ")
         self.assertEqual(page.count("Its timeline"), 2)

@@ -1,12 +1,16 @@
 """The card follows an exporter's flushes and filter, and checks what grows during an outage."""
 
 import json
+import os
 import shlex
 import sys
+import unittest
+from pathlib import Path
 
 import cases
+import commands
 import pytest
-from bench import ROOT, Bench
+from bench import ROOT, short_scenario
 from python_targets import sink_servers
 
 # isort: split
@@ -28,8 +32,8 @@ def in_files(**args):
 def in_redis(**args):
     server = sink_servers.redis()
     shows = {"state": "HGETALL sums"} if args.get("sums") else {"contents": "SMEMBERS records"}
-    commands = shows | {"clear": "FLUSHALL"}
-    sink = {key: f"{shlex.join(server.client)} {words}" for key, words in commands.items()}
+    queries = shows | {"clear": "FLUSHALL"}
+    sink = {key: f"{shlex.join(server.client)} {words}" for key, words in queries.items()}
     args |= {"host": "${sink.host}", "port": "${sink.port}"}
     return {"command": HOOKED, "args": args, "sink": sink | UNTRACED | {"proxy": server.address}}
 
@@ -37,8 +41,8 @@ def in_redis(**args):
 def in_postgres(**args):
     server = sink_servers.postgres("cluster_name=fitting")  # the usual one has another `records`
     server.query("CREATE TABLE IF NOT EXISTS records (part int, pos bigint PRIMARY KEY)")
-    commands = {"contents": "TABLE records", "clear": "TRUNCATE records"}
-    sink = {key: shlex.join([*server.client, query]) for key, query in commands.items()}
+    queries = {"contents": "TABLE records", "clear": "TRUNCATE records"}
+    sink = {key: shlex.join([*server.client, query]) for key, query in queries.items()}
     return {
         "command": HOOKED,
         "environment": {"PYTHONPATH": str(python_packages.install("pg8000"))},
@@ -55,37 +59,39 @@ def in_service(**args):
 SINKS = (in_redis, in_service) if cases.CAMPAIGN else (in_service,)
 
 
-class Card(Bench):
+class Card(unittest.TestCase):
     def words(self, names, target):
         more = "services: [{ id: it, type: topic }]" if "service" in target["sink"] else ""
-        path = self.scenario(json.dumps({"type": "stdio", **target})[1:-1], more)
+        path = short_scenario(json.dumps({"type": "stdio", **target})[1:-1], more)
         options = ["--only", names, "--quick", "--shrink", "off", "--out", "o", "-j1"]
         return ["test", path, *options]
 
     def passes(self, names, target, *more):
-        for mark in self.json(0, *self.words(names, target), *more)["situations"]:
+        for mark in commands.report(*self.words(names, target), *more)["situations"]:
             self.assertEqual(mark["verdict"], "passed", f"{mark['name']}: {mark['happened']}")
 
     def fails(self, name, target, message, *more):
-        marks = self.json(1, *self.words(name, target), *more)["situations"]
+        marks = commands.report(*self.words(name, target), *more, code=1)["situations"]
         mark = next(one for one in marks if one["name"] == name)
         self.assertRegex(f"{mark['invariant']} {mark['happened']}", message)
 
     def is_not_tested(self, name, target, message, *more):
-        (mark,) = self.json(4, *self.words(name, target), *more)["situations"]
+        (mark,) = commands.report(*self.words(name, target), *more, code=4)["situations"]
         self.assertTrue(mark["applies"], mark["happened"])
         self.assertRegex(f"{mark['happened']}; {mark['option']}", message)
 
     def counters(self, target, more="", code=0):
-        path = self.scenario(json.dumps({"type": "stdio", **target})[1:-1], more)
-        return self.json(code, "run", path, "--seed", 1, "--repeat", 0)["runs"][0]["counters"]
+        path = short_scenario(json.dumps({"type": "stdio", **target})[1:-1], more)
+        return commands.run_result(path, "--repeat", 0, code=code)["counters"]
 
     def replays(self, name, code):
         """Without the exporter, from a recording of the case's scenario."""
         words = [f"o/{name}.yaml", "--seed", 1]
-        first = self.json(code, "run", *words, "--repeat", 0, "--out", "again")["runs"][0]
-        (recording,) = self.folder.glob(f"again/**/{name}/1/answers*")
-        second = self.json(code, "replay", *words, "--answers", recording)
+        first = commands.report("run", *words, "--repeat", 0, "--out", "again", code=code)["runs"][
+            0
+        ]
+        (recording,) = Path.cwd().glob(f"again/**/{name}/1/answers*")
+        second = commands.report("replay", *words, "--answers", recording, code=code)
         self.assertEqual(second.get("runs", [second])[0]["violations"], first["violations"])
 
 
@@ -124,7 +130,7 @@ class RareFlushes(Card):
     def test_the_headline_says_if_no_fault_hit_a_write(self):
         for types, has_missed in ((["PROCESS"], True), (["JOB"], False)):
             target = in_files(types=types)
-            done = self.waggle(4 * has_missed, *self.words("steady,sink-down", target))
+            done = commands.waggle(*self.words("steady,sink-down", target), code=4 * has_missed)
             self.assertEqual("no fault hit a write" in done.stdout, has_missed, done.stdout)
             self.assertEqual("--workload" in done.stdout, has_missed, done.stdout)
 
@@ -140,7 +146,7 @@ class Filters(Card):
 
     def test_the_first_fuzzed_run_has_user_tasks(self):
         path = self.words("steady", in_files(types=["USER_TASK"]))[1]
-        self.assertGreater(self.json(0, "fuzz", path, "--runs", 1)["records"], 0)
+        self.assertGreater(commands.report("fuzz", path, "--runs", 1)["records"], 0)
 
     @pytest.mark.slow
     @pytest.mark.costly
@@ -161,7 +167,7 @@ class Outages(Card):
                 self.fails("sink-down-for-long", sink(patience=500, **JOBS), "did not converge")
 
     def test_without_clock_jumps_the_case_is_not_tested(self):
-        self.environment["WAGGLE_CLOCK_JUMPS"] = "off"
+        os.environ["WAGGLE_CLOCK_JUMPS"] = "off"
         target = in_redis(**JOBS)
         self.is_not_tested("sink-down-for-long", target, "cannot move the clocks.*--skip")
 
@@ -190,7 +196,9 @@ class Outages(Card):
     @pytest.mark.costly
     def test_unreadable_requests_matter_only_if_export_is_retried(self):
         self.is_not_tested("many-retries", in_redis(batch=100, hex=True), "cannot read")
-        self.waggle(0, *self.words("steady,many-retries", in_redis(hex=True)), "--require-complete")
+        commands.waggle(
+            *self.words("steady,many-retries", in_redis(hex=True)), "--require-complete"
+        )
 
     def test_a_recursion_that_is_deeper_than_python_shows(self):
         target = in_service(pause=1, defect="recursive", **JOBS)

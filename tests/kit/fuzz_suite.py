@@ -2,17 +2,20 @@
 
 import json
 import re
+import unittest
+from pathlib import Path
 
 import cases
+import commands
 import pytest
-from bench import BUGGY, ROOT, WAGGLE, Bench, buggy, built
+from bench import BUGGY, ROOT, WAGGLE, buggy, built, need_leak_sanitizer
 
 SAMPLE = ("acks-early", "changes-content", "crashes-in-close", "hangs", "loses", "never-acks")
 
 
-class Fuzz(Bench):
+class Fuzz(unittest.TestCase):
     def fuzz(self, code, *words):
-        return self.json(code, "fuzz", "--time-budget", "20m", "--runs", "200", *words)
+        return commands.report("fuzz", "--time-budget", "20m", "--runs", "200", *words, code=code)
 
     def test_every_fault_of_the_gallery_is_found(self):
         searched = 0
@@ -44,13 +47,15 @@ class Fuzz(Bench):
     @pytest.mark.details
     def test_a_finding_is_shrunk_to_the_one_value_that_it_takes(self):
         found = self.fuzz(1, *buggy("long_worker"), "--shrink", "10m", "--leaks", "ignore")
-        text = (self.folder / found["finding"]["scenario"]).read_text()
+        text = Path(found["finding"]["scenario"]).read_text()
         self.assertNotIn("fault:", text)
         (quoted,) = re.findall(r'json: (".*")', text)
         self.assertRegex(text, 'name: "?worker')
         worker = json.loads(quoted)[1:-1]
         self.assertIn(len(worker.encode()), range(100, 104))  # a character has up to four bytes
-        self.assertIn("cannot store that", self.shell(1, found["finding"]["repeat"]).stdout)
+        self.assertIn(
+            "cannot store that", commands.shell(found["finding"]["repeat"], code=1).stdout
+        )
 
     @pytest.mark.slow
     def test_the_finding_is_the_same_with_any_number_of_workers(self):
@@ -59,7 +64,7 @@ class Fuzz(Bench):
 
     @pytest.mark.slow
     def test_a_small_leak_is_found(self):
-        self.need_leak_sanitizer()
+        need_leak_sanitizer()
         found = self.fuzz(1, *buggy("leak"), "--shrink", "off")
         self.assertEqual(found["finding"]["invariant"], "plugin-memory")
 
@@ -69,11 +74,11 @@ class Fuzz(Bench):
         words = [built(BUGGY, "-fsanitize=address"), "--args", "bug: overflow"]
         words += ["--time-budget", "20m"]
         words += ["--shrink", "off"]
-        said = self.waggle(1, "fuzz", *words, "--runs", "200").stdout
+        said = commands.waggle("fuzz", *words, "--runs", "200", code=1).stdout
         self.assertRegex(said, r"(?s)heap-buffer-overflow.*in copy_worker .*buggy\.c:\d+")
 
     @pytest.mark.campaign  # more exporters and seeds
     @pytest.mark.details
     def test_ten_correct_exporters_raise_nothing(self):
         options = ["--waggle", WAGGLE, "--fuzz-seconds", "6"]
-        self.command(0, ROOT / "script/false-alarms", "small", *options)
+        commands.execute(ROOT / "script/false-alarms", "small", *options, code=0)

@@ -5,10 +5,12 @@ import json
 import os
 import shlex
 import sys
+import unittest
+from pathlib import Path
 
+import commands
 import pytest
-import small_cluster
-from bench import ROOT, SCRATCH, VERDICT_ONLY, Bench, buggy
+from bench import ROOT, SCRATCH, VERDICT_ONLY, buggy, short_scenario
 from java_tools import host, javac  # type: ignore
 
 TEMPLATE = ROOT / "exporters/template/python/exporter.py"
@@ -19,16 +21,14 @@ MORE_JVMS = "power-loss,restart,failover,frozen-leader,leader-cut-off,leaks"
 MORE_JVMS += ",each-restart,each-acknowledgement,each-late-flush"
 
 
-class Rewrite(Bench):
+class Rewrite(unittest.TestCase):
     def received(self, *changes):
         """The records that an exporter gets, also those after a restart."""
-        log = self.folder / "calls"
+        log = Path.cwd() / "calls"
         log.write_text("")
         command = ["sh", "-c", f"tee -a calls | python3 -BS {shlex.quote(str(TEMPLATE))}"]
         load = {"process": "one-task", "burst": {"size": 1, "every": "1s"}, "until": "2900ms"}
         scenario = {
-            "apiVersion": "waggle/v1alpha1",
-            "name": "s",
             "verify": "brief",
             "cluster": {"brokers": 1, "replicationFactor": 1, "deployments": "distributed"},
             "workload": [load | {"variables": "4B", "redeploy": "1500ms"}],
@@ -36,8 +36,7 @@ class Rewrite(Bench):
             "faults": [{"at": "4s", "fault": "broker.stop", "target": "all", "for": "1s"}],
             "rewrite": [each | {"json": json.dumps(each["json"])} for each in changes],
         }
-        (self.folder / "s.yaml").write_text(small_cluster.stated(json.dumps(scenario)))
-        self.waggle(0, "run", "s.yaml", "--seed", 1)
+        commands.waggle("run", commands.write_scenario(scenario), "--seed", 1)
         calls = map(json.loads, log.read_text().splitlines())
         return [call["record"] for call in calls if call["do"] == "export"]
 
@@ -85,13 +84,13 @@ class Rewrite(Bench):
             ("change: date, name: a, json: 1", "takes only `json`"),
             (f"change: variable, name: a, json: '{'[' * 70}{']' * 70}'", "nested less deeply"),
         ):
-            path = self.scenario("type: recorder", f"rewrite: [{{ {entry} }}]")
-            self.assertRegex(self.waggle(2, "check", path).stderr, f"s.yaml:6:.*{message}")
+            path = short_scenario("type: recorder", f"rewrite: [{{ {entry} }}]")
+            self.assertRegex(commands.waggle("check", path, code=2).stderr, f"s.yaml:6:.*{message}")
 
 
-class Card(Bench):
+class Card(unittest.TestCase):
     def case(self, code, name, *words):
-        card = self.json(code, "test", "--leaks", "ignore", "--only", name, *words)
+        card = commands.report("test", "--leaks", "ignore", "--only", name, *words, code=code)
         return card["situations"][-1]
 
     @pytest.mark.slow
@@ -99,9 +98,9 @@ class Card(Bench):
         self.case(1, "chaos", *buggy("long_worker"), "--shrink", "off", "--out", "card", "-j3")
         words = [*buggy("long_worker"), "--leaks", "ignore", "--shrink", "off"]
         words += ["--time-budget", "20m"]
-        runs = self.json(1, "fuzz", *words, "--out", "fuzz", "-j1")["seeded_runs"]
+        runs = commands.report("fuzz", *words, "--out", "fuzz", "-j1", code=1)["seeded_runs"]
         paths = f"card/chaos-{runs}.yaml", f"fuzz/trial-{runs}.yaml"
-        one, other = ((self.folder / path).read_text().split("\ncluster:")[1] for path in paths)
+        one, other = (Path(path).read_text().split("\ncluster:")[1] for path in paths)
         self.assertEqual(one, other)
 
     @pytest.mark.slow
@@ -117,19 +116,20 @@ class Card(Bench):
             program = "--", sys.executable, "-BS", SELECTIVE
             return "-j1", "--shrink", "off", "--args", args, "--contents", listing, *program
 
-        self.waggle(0, "fuzz", "--runs", 4, *target("INCIDENT"))
+        commands.waggle("fuzz", "--runs", 4, *target("INCIDENT"))
         self.case(0, "ignored-records", *target("INCIDENT"))
-        self.waggle(1, "fuzz", "--runs", 1, *target("NONE"))
+        commands.waggle("fuzz", "--runs", 1, *target("NONE"), code=1)
         mark = self.case(4, "arguments", "--quick", "--vary", "valueType=NONE", *target("JOB"))
         self.assertIn('no plan with valueType="NONE" was checked', mark["happened"])
 
+    @pytest.mark.slow
     def test_listed_values_are_tried_unless_configure_rejects_them(self):
         words = ["faulty", "--args", "mode: none", "--quick", "--vary"]
         self.assertEqual(self.case(0, "arguments", *words, "mode=x,pending")["verdict"], "passed")
         self.assertEqual(self.case(4, "arguments", *words, "mode=x")["verdict"], "skipped")
         mark = self.case(1, "arguments", *words, "mode=pending,acks-early")
         self.assertIn('with mode="acks-early": ack-soundness', mark["happened"])
-        found = self.json(1, "fuzz", *words[:3], "--vary", "mode=acks-early")
+        found = commands.report("fuzz", *words[:3], "--vary", "mode=acks-early", code=1)
         self.assertEqual(found["finding"]["args"], {"mode": "acks-early"})
 
     def test_invalid_options_are_explained(self):
@@ -139,7 +139,7 @@ class Card(Bench):
             (["--vary-settings"], "needs a Java exporter"),
             (["--skip", "nothing"], "unknown test case"),
         ):
-            self.assertIn(message, self.waggle(2, "fuzz", "recorder", *words).stderr)
+            self.assertIn(message, commands.waggle("fuzz", "recorder", *words, code=2).stderr)
 
 
 @functools.cache
@@ -154,20 +154,20 @@ def picky(defect, folder="${run.folder}"):
 
 
 @pytest.mark.slow
-class Java(Bench):
+class Java(unittest.TestCase):
     def fuzz(self, code, defect, *words, folder="${run.folder}"):
         limits = ["--runs", 100, "--time-budget", "20m", "--shrink", "off", "--out", "out", "-j1"]
-        return self.json(code, "fuzz", *picky(defect, folder), *limits, *words)
+        return commands.report("fuzz", *picky(defect, folder), *limits, *words, code=code)
 
     @pytest.mark.costly
     def test_compared_values_reach_the_records_alike_with_any_number_of_workers(self):
         result = self.fuzz(1, "member", "--skip", MORE_JVMS)
-        self.assertIn("90210", (self.folder / result["finding"]["scenario"]).read_text())
+        self.assertIn("90210", Path(result["finding"]["scenario"]).read_text())
         self.assertEqual(result, self.fuzz(1, "member", "--skip", MORE_JVMS, "-j3"))
 
     @pytest.mark.costly
     def test_values_of_other_comparisons_reach_the_records(self):
-        met = self.folder / "met"
+        met = Path.cwd() / "met"
         met.mkdir()
         words = ["--runs", 150, "--skip", f"kill,{MORE_JVMS}"]
         self.fuzz(1, "all-comparisons", *words, folder=str(met))
@@ -182,7 +182,7 @@ class Java(Bench):
         words = ["--only", "arguments", "--quick", "--no-code-coverage", "--format", "json"]
         words += ["--vary-settings", "--vary", "batch-size=1", "--vary", "defect="]
         words += ["--shrink", "off", "-j1"]
-        done = self.waggle(1, "test", *picky("combination"), *words)
+        done = commands.waggle("test", *picky("combination"), *words, code=1)
         self.assertRegex(done.stderr, 'output.format="PARQUET" is left out: .*not supported')
         card = json.loads(done.stdout)
         self.assertIn('output.format="CSV" output.header=true: ', card["situations"][0]["happened"])
@@ -195,17 +195,17 @@ class Java(Bench):
         words += ["--vary-settings", *VERDICT_ONLY, "--format", "json", "-j1"]
         args = {"folder": "${run.folder}"}
         # No run fails, but the case cannot pass either, because nothing is stored.
-        done = self.waggle(4, "test", *words, "--args", json.dumps(args))
+        done = commands.waggle("test", *words, "--args", json.dumps(args), code=4)
         self.assertRegex(done.stderr, 'target="alias" is left out: .*needs a name')
         unvaried = ["alias", "defect", "folder", "protocol", "target"]
         self.assertEqual(json.loads(done.stdout)["unvaried_settings"], unvaried)
         args["defect"] = "unchecked"
         words += [f"--vary={name}=" for name in ("compression", "layout", "keys", "level")]
-        done = self.waggle(1, "test", *words, "--args", json.dumps(args))
+        done = commands.waggle("test", *words, "--args", json.dumps(args), code=1)
         self.assertIn('with target="alias": ', json.loads(done.stdout)["situations"][0]["happened"])
 
     def test_misspelt_settings_and_shared_sinks_are_rejected(self):
-        done = self.waggle(2, "fuzz", *picky("none"), "--vary", "batchSise=1")
+        done = commands.waggle("fuzz", *picky("none"), "--vary", "batchSise=1", code=2)
         self.assertIn("neither a setting", done.stderr)
-        done = self.waggle(2, "fuzz", *picky("none", "shared"), "--vary-settings")
+        done = commands.waggle("fuzz", *picky("none", "shared"), "--vary-settings", code=2)
         self.assertIn("a sink for each run", done.stderr)

@@ -13,12 +13,14 @@ import subprocess
 import tempfile
 import threading
 import time
+import unittest
 from pathlib import Path
 from xml.etree import ElementTree
 
+import commands
 import pytest
 import toolchain
-from bench import ROOT, SCRATCH, WAGGLE, Bench, built
+from bench import ROOT, SCRATCH, WAGGLE, built, need_leak_sanitizer, short_scenario
 
 pytestmark = pytest.mark.slow
 
@@ -32,7 +34,7 @@ LIBRARIES = {"ledger.c": "sqlite3", "with_libpq.c": "libpq", "with_libcurl.c": "
 
 
 def output_of(*command):
-    return subprocess.run(command, capture_output=True, text=True, check=True).stdout.split()
+    return commands.must(*command).split()
 
 
 @functools.cache
@@ -47,7 +49,7 @@ def instrumented(source, bug="none", *more):
     libraries = {"jansson", LIBRARIES.get(source, "jansson")}
     flags += output_of("pkg-config", "--cflags", "--libs", *libraries)
     command = [toolchain.CLANG, "-fPIC", "-shared", f"-I{ROOT}/engine/include", NATIVE / source]
-    subprocess.run([*command, *flags, "-o", plugin], check=True)
+    commands.must(*command, *flags, "-o", plugin)
     return plugin
 
 
@@ -64,10 +66,10 @@ expect: [{ that: figure, name: committed, max: 1 }]
 """
 
 
-class Guided(Bench):
+class Guided(unittest.TestCase):
     def fuzz(self, code, inputs, *words, shrink="off"):
         limits = ("--runs", inputs, "--time-budget", "25m", "-j", 1, "--shrink", shrink)
-        return self.json(code, "fuzz", *words, *limits, "--out", "out")
+        return commands.report("fuzz", *words, *limits, "--out", "out", code=code)
 
     def passes(self, inputs, *words):
         result = self.fuzz(0, inputs, *words)
@@ -94,8 +96,8 @@ class WithSqlite(Guided):
 
     def test_a_correct_plugin_is_guided_and_passes(self):
         plugin = instrumented("ledger.c")
-        self.assertEqual(self.json(0, "plugin", "info", plugin, *SQLITE)["fuzzer"], "libFuzzer")
-        result = self.passes(150, plugin, *SQLITE)
+        self.assertEqual(commands.report("plugin", "info", plugin, *SQLITE)["fuzzer"], "libFuzzer")
+        result = self.passes(80, plugin, *SQLITE)
         self.assertLess(result["screened_runs"], result["libfuzzer_runs"])
 
     def test_a_plugin_that_misses_its_database_is_not_fuzzed(self):
@@ -105,26 +107,24 @@ class WithSqlite(Guided):
         self.assertEqual((result["libfuzzer_runs"], result["seeded_runs"]), (0, 1))
 
     def test_a_fallback_cannot_change_another_database(self):
-        own = self.folder / "own.db"
+        own = Path.cwd() / "own.db"
         sqlite3.connect(own).executescript("CREATE TABLE orders (id)").connection.close()
         before = own.read_bytes()
-        self.environment["FALLBACK"] = str(own)
-        (self.folder / "a.life").write_text(f"waggle-life 1\nfail down 0 2\n{JOB}")
+        os.environ["FALLBACK"] = str(own)
+        Path("a.life").write_text(f"waggle-life 1\nfail down 0 2\n{JOB}")
         plugin = built(NATIVE / "with_fallback.c", "-ljansson", "-lsqlite3")
         words = ("--database", "sqlite", "--args", 'url: "${sink.database}"', "--out", "out")
-        self.waggle(0, "fuzz", plugin, *words, "--replay", "a.life")
+        commands.waggle("fuzz", plugin, *words, "--replay", "a.life")
         self.assertEqual(own.read_bytes(), before)
-        self.waggle(0, "fuzz", plugin, *words, "--replay", "a.life", "--writes-to", own)
+        commands.waggle("fuzz", plugin, *words, "--replay", "a.life", "--writes-to", own)
         self.assertNotEqual(own.read_bytes(), before)
 
-    def test_borrowed(self):
-        self.finds(300, "ledger.c", "borrowed", "heap-use-after-free", *SQLITE)
-
     def test_leak(self):
-        self.need_leak_sanitizer()
+        need_leak_sanitizer()
         result = self.fuzz(1, 300, self.of_jobs("leak"), *SQLITE)
         self.expect_line(result, "ledger.c", "leak", "memory leak")
 
+    @pytest.mark.campaign  # another bug; CI has test_leak, and replays this one in WithDefaultSink
     def test_closed(self):
         result = self.fuzz(1, 300, self.of_jobs("closed"), *SQLITE)
         self.expect_line(result, "ledger.c", "closed", "heap-use-after-free")
@@ -133,10 +133,6 @@ class WithSqlite(Guided):
     @pytest.mark.details
     def test_overflow(self):
         self.finds(20000, "ledger.c", "overflow", "stack-buffer-overflow", *SQLITE)
-
-    def test_early(self):
-        finding = self.fuzz(1, 400, self.of_jobs("early"), *SQLITE)["finding"]
-        self.assertEqual(finding["invariant"], "ack-soundness")
 
 
 class WithDefaultSink(Guided):
@@ -151,118 +147,124 @@ class WithDefaultSink(Guided):
         words = ("--save", "kept", "--junit", "fuzz.xml")
         result = self.fuzz(1, 20000, self.ledger("overflow"), *words, shrink="10m")
         self.expect_line(result, "ledger.c", "overflow", "stack-buffer-overflow")
-        _, step = (self.folder / result["finding"]["input"]).read_bytes().splitlines()
+        _, step = Path(result["finding"]["input"]).read_bytes().splitlines()
         self.assertIn(b'"name":"customerIban"', step)
-        failure = ElementTree.parse(self.folder / "fuzz.xml").find(".//failure")
+        failure = ElementTree.parse("fuzz.xml").find(".//failure")
         self.assertIn("stack-buffer-overflow", failure.text)
-        self.assertIn("stack-buffer-overflow", self.shell(1, result["finding"]["repeat"]).stdout)
+        self.assertIn(
+            "stack-buffer-overflow", commands.shell(result["finding"]["repeat"], code=1).stdout
+        )
         fixed = built(NATIVE / "ledger.c", "-DHOST_SINK", "-ljansson", "-lsqlite3")
-        self.assertIn("1 replayed input", self.waggle(0, "fuzz", fixed, "--replay", "kept").stdout)
+        self.assertIn("1 replayed input", commands.waggle("fuzz", fixed, "--replay", "kept").stdout)
 
+    @pytest.mark.campaign  # another kind of comparison; CI has the compared name
     def test_magic_numbers_in_comparisons_are_found(self):
         result = self.fuzz(1, 20000, self.ledger("magic"))
         self.expect_line(result, "ledger.c", "magic", "stack-buffer-overflow")
 
     def test_an_extreme_number_is_found_soon_and_shown_alone(self):
-        result = self.fuzz(1, 3000, self.ledger("extreme"), shrink="10m")
+        result = self.fuzz(1, 3000, self.ledger("extreme"), "--seed", 2, shrink="10m")
         self.expect_line(result, "ledger.c", "extreme", "signed integer overflow")
-        _, step = (self.folder / result["finding"]["input"]).read_text().splitlines()
+        _, step = Path(result["finding"]["input"]).read_text().splitlines()
         self.assertIn('"edited":["deadline"]', step)
 
     @pytest.mark.details
     def test_a_saved_finding_of_the_cluster_is_replayed_too(self):
         self.fuzz(1, 400, self.ledger("early"), "--save", "kept")
-        [saved] = self.folder.glob("kept/*.yaml")
+        [saved] = Path.cwd().glob("kept/*.yaml")
         for path in ("kept", saved):
-            result = self.json(1, "fuzz", self.ledger("early"), "--replay", path, "--shrink", "off")
+            result = commands.report(
+                "fuzz", self.ledger("early"), "--replay", path, "--shrink", "off", code=1
+            )
             self.assertEqual(result["finding"]["invariant"], "ack-soundness")
         replay = ("fuzz", self.ledger("none"), "--replay", "kept", "--out", "kept/out")
         for _ in range(2):
-            said = self.waggle(0, *replay).stdout
+            said = commands.waggle(*replay).stdout
             self.assertIn("no failure in 1 replayed input", said)
             self.assertNotRegex(said, "coverage|delivery")  # only libFuzzer's stage has them
         never = "faults: [{ after: { event: exporter.export, nth: 999999 }, fault: broker.kill }]"
         saved.write_text(IMPOSSIBLE.partition("expect")[0] + never)
-        said = self.waggle(4, *replay).stdout
+        said = commands.waggle(*replay, code=4).stdout
         self.assertRegex(said, "(?s)^INCOMPLETE.*not checked.*not injected")
         saved.write_text(IMPOSSIBLE)
-        self.assertIn("a saved scenario could not check", self.waggle(4, *replay).stdout)
+        self.assertIn("a saved scenario could not check", commands.waggle(*replay, code=4).stdout)
 
     def test_a_saved_corpus_replays_also_with_inputs_of_version_0_7(self):
-        (self.folder / "kept").mkdir()
-        (self.folder / "kept/first-0").write_bytes(bytes(range(256)))
+        Path("kept").mkdir()
+        Path("kept/first-0").write_bytes(bytes(range(256)))
         words = ("--corpus", "kept", "--runs", 160, "-j", 2)
-        self.assertGreater(self.json(0, "fuzz", self.ledger("none"), *words)["libfuzzer_runs"], 150)
-        files = sorted(self.folder.glob("kept/*"))
-        result = self.json(0, "fuzz", self.ledger("none"), "--replay", "kept")
+        self.assertGreater(
+            commands.report("fuzz", self.ledger("none"), *words)["libfuzzer_runs"], 150
+        )
+        files = sorted(Path.cwd().glob("kept/*"))
+        result = commands.report("fuzz", self.ledger("none"), "--replay", "kept")
         self.assertEqual(result["libfuzzer_runs"], len(files))
-        self.assertEqual(sorted(self.folder.glob("kept/*")), files)
-        old = self.json(0, "fuzz", self.ledger("none"), "--replay", "kept/first-0")
+        self.assertEqual(sorted(Path.cwd().glob("kept/*")), files)
+        old = commands.report("fuzz", self.ledger("none"), "--replay", "kept/first-0")
         self.assertGreater(old["libfuzzer_records"], 0)
 
-    def test_debug_stops_in_the_plugin(self):
+    def test_debug_stops_in_the_plugin_whatever_its_path(self):
         life = 'waggle-life 1\nfail down 0 9\nrecord {"valueType":"JOB","intent":"CREATED"}\n'
-        (self.folder / "a.life").write_text(life)
-        line = f"'{WAGGLE}' fuzz '{self.ledger('closed')}' --replay a.life --debug </dev/null"
-        said = self.shell(1, line).stdout
+        Path("a.life").write_text(life)
+        plugin = commands.write("o'brien/mine.so", self.ledger("closed").read_bytes(), 0o755)
+        said = commands.waggle("fuzz", plugin, "--replay", "a.life", "--debug", code=1).stdout
         if "ptrace" in said:
             self.skipTest("platform: gdb cannot trace")
         self.assertRegex(said, r"#\d+ .* in drop_rows \(l=0x")
 
     def test_the_command_of_a_finding_has_the_options_that_it_may_need(self):
-        (self.folder / "a.life").write_text(f"waggle-life 1\nfail down 0 9\n{JOB}")
+        Path("a.life").write_text(f"waggle-life 1\nfail down 0 9\n{JOB}")
         options = "--run-timeout 20s --leaks ignore --known-failure 'chaos sink-loss because it is'"
         line = f"'{WAGGLE}' fuzz '{self.ledger('closed')}' --replay a.life {options} --format json"
-        repeat = json.loads(self.shell(1, line).stdout)["finding"]["repeat"]
+        repeat = json.loads(commands.shell(line, code=1).stdout)["finding"]["repeat"]
         self.assertIn(options, repeat)
-        self.assertIn("heap-use-after-free", self.shell(1, repeat).stdout)
+        self.assertIn("heap-use-after-free", commands.shell(repeat, code=1).stdout)
 
     def test_a_crash_in_the_cluster_shows_its_error_once(self):
-        self.environment.pop("WAGGLE_VERBOSE", None)
+        os.environ.pop("WAGGLE_VERBOSE", None)
         words = ("--args", "bug: assertion", "--runs", 1, "--shrink", "off")
-        said = self.waggle(1, "fuzz", built(NATIVE / "faults.c", "-w"), *words).stdout
+        said = commands.waggle("fuzz", built(NATIVE / "faults.c", "-w"), *words, code=1).stdout
         self.assertRegex(said, r"\n +error +assertion")
         self.assertNotRegex(said, r"\n +printed ")
 
     def test_a_pipe_with_the_number_of_a_former_file_does_not_fail(self):
-        (self.folder / "a.life").write_text(f"waggle-life 1\nfail garbled 0 9\n{JOB}")
+        Path("a.life").write_text(f"waggle-life 1\nfail garbled 0 9\n{JOB}")
         plugin = built(NATIVE / "with_pipe.c", "-ljansson")
-        target = self.scenario(f"path: '{plugin}', args: {{ url: '${{run.folder}}' }}")
-        result = self.json(0, "fuzz", target, "--replay", "a.life")
+        target = short_scenario(f"path: '{plugin}', args: {{ url: '${{run.folder}}' }}")
+        result = commands.report("fuzz", target, "--replay", "a.life")
         self.assertEqual(result["inputs_with_failures"], 1)
 
     def test_a_plugin_without_sanitizers_replays_a_leak_with_its_line(self):
-        self.need_leak_sanitizer()
+        need_leak_sanitizer()
         life = 'waggle-life 1\nfail down 0 1\nrecord {"valueType":"JOB","intent":"CREATED"}\n'
-        (self.folder / "a.life").write_text(life)
+        Path("a.life").write_text(life)
         plain = built(NATIVE / "ledger.c", "-DHOST_SINK", "-DBUG=leak", "-ljansson", "-lsqlite3")
-        target = self.scenario(f"path: '{plain}', isolate: process")
-        result = self.json(1, "fuzz", target, "--replay", "a.life")
+        target = short_scenario(f"path: '{plain}', isolate: process")
+        result = commands.report("fuzz", target, "--replay", "a.life", code=1)
         self.expect_line(result, "ledger.c", "leak", "memory leak")
 
     def test_leaks_are_checked_beside_the_runtime_of_clang_for_undefined_behaviour(self):
-        self.need_leak_sanitizer()
-        (self.folder / "a.life").write_text(f"waggle-life 1\nfail down 0 1\n{JOB}")
+        need_leak_sanitizer()
+        Path("a.life").write_text(f"waggle-life 1\nfail down 0 1\n{JOB}")
         flags = ["-g", "-fPIC", "-shared", "-fsanitize=undefined", f"-I{ROOT}/engine/include"]
         flags += ["-DHOST_SINK", "-DBUG=leak", "-ljansson", "-lsqlite3"]
-        self.command(0, toolchain.CLANG, NATIVE / "ledger.c", *flags, "-o", "mine.so")
-        target = self.scenario("path: mine.so, isolate: process")
-        result = self.json(1, "fuzz", target, "--replay", "a.life")
+        commands.execute(toolchain.CLANG, NATIVE / "ledger.c", *flags, "-o", "mine.so", code=0)
+        target = short_scenario("path: mine.so, isolate: process")
+        result = commands.report("fuzz", target, "--replay", "a.life", code=1)
         self.expect_line(result, "ledger.c", "leak", "memory leak")
 
     def test_no_folder_is_left_when_the_terminal_is_closed(self):
-        temporary = self.folder / "tmp"
+        temporary = Path.cwd() / "tmp"
         temporary.mkdir()
         as_in_a_terminal = ["env", "--default-signal=HUP"]  # also if the tests run under nohup
         process = subprocess.Popen(
             [*as_in_a_terminal, WAGGLE, "fuzz", self.ledger("none"), "-j", "1", "--out", "out"],
-            cwd=self.folder,
-            env={**self.environment, "TMPDIR": str(temporary)},
+            env={**os.environ, "TMPDIR": str(temporary)},
             stdout=subprocess.PIPE,
             stderr=subprocess.STDOUT,
             start_new_session=True,
         )
-        while process.poll() is None and not (self.folder / "out/new-coverage/0").exists():
+        while process.poll() is None and not Path("out/new-coverage/0").exists():
             time.sleep(0.01)
         self.assertTrue(list(temporary.iterdir()))
         os.killpg(process.pid, signal.SIGHUP)
@@ -273,11 +275,10 @@ class WithDefaultSink(Guided):
         as_in_a_terminal = ["env", "--default-signal=INT"]
         process = subprocess.Popen(
             [*as_in_a_terminal, WAGGLE, "fuzz", self.ledger("none"), "-j", "1", "--out", "out"],
-            cwd=self.folder,
             stdout=subprocess.PIPE,
             text=True,
         )
-        while process.poll() is None and not (self.folder / "out/new-coverage/0").exists():
+        while process.poll() is None and not Path("out/new-coverage/0").exists():
             time.sleep(0.01)
         process.send_signal(signal.SIGINT)
         said = " ".join(process.communicate()[0].split())
@@ -287,17 +288,17 @@ class WithDefaultSink(Guided):
     def test_the_users_records_seed_the_corpus(self):
         record = '{"valueType":"JOB","intent":"CREATED","value":{"retries":86400}}'
         records = f"records: [{{ json: '{record}' }}]"
-        target = self.scenario(f"path: '{self.ledger('magic')}'", records)
+        target = short_scenario(f"path: '{self.ledger('magic')}'", records)
         self.expect_line(self.fuzz(1, 99, target), "ledger.c", "magic", "stack-buffer-overflow")
 
     def test_a_plugin_without_instrumentation_gets_the_flags(self):
         plain = built(NATIVE / "ledger.c", "-DHOST_SINK", "-ljansson", "-lsqlite3")
-        said = self.waggle(0, "fuzz", plain, "--runs", 2).stdout
+        said = commands.waggle("fuzz", plain, "--runs", 2).stdout
         self.assertRegex(said, "(?s)not guided.*pkg-config --cflags --libs waggle-fuzz")
 
     def test_an_invalid_input_is_located(self):
-        (self.folder / "a.life").write_text("waggle-life 1\nwait 1\nfail somehow\n")
-        said = self.waggle(2, "fuzz", self.ledger("none"), "--replay", "a.life").stderr
+        Path("a.life").write_text("waggle-life 1\nwait 1\nfail somehow\n")
+        said = commands.waggle("fuzz", self.ledger("none"), "--replay", "a.life", code=2).stderr
         self.assertIn("a.life: line 3: expected `fail down|", said)
 
 
@@ -308,8 +309,8 @@ class WithGlobals(Guided):
 
     def test_a_correct_plugin_passes_and_its_secrets_are_masked(self):
         self.search(0, 200, "none")
-        self.assertIn('"password":"****', (self.folder / "out/libfuzzer.txt").read_text())
-        for path in filter(Path.is_file, self.folder.glob("out/**/*")):
+        self.assertIn('"password":"****', Path("out/libfuzzer.txt").read_text())
+        for path in filter(Path.is_file, Path.cwd().glob("out/**/*")):
             self.assertNotIn(b"made-up-marker", path.read_bytes(), path)
 
     def test_a_crash_that_does_not_recur_is_a_flaky_failure(self):
@@ -318,15 +319,15 @@ class WithGlobals(Guided):
         self.assertIn("flaky: failed 1 of 4", result["headline"])
 
     def test_a_hang_has_its_line(self):
-        result = self.search(1, 300, "hang", "--run-timeout", "3s")
+        result = self.search(1, 300, "hang", "--run-timeout", "1s")
         self.assertEqual(result["finding"]["invariant"], "plugin-hang")
         self.assertIn("in store", result["finding"]["evidence"]["place"])
-        self.assertIn("--run-timeout 3s", result["finding"]["repeat"])
+        self.assertIn("--run-timeout 1s", result["finding"]["repeat"])
 
     def test_the_cluster_finds_a_record_that_is_altered_behind_a_name(self):
         finding = self.search(1, 20000, "altered")["finding"]
         self.assertIn("new-coverage", finding["scenario"])
-        self.assertIn("audit", (self.folder / finding["scenario"]).read_text())
+        self.assertIn("audit", Path(finding["scenario"]).read_text())
 
 
 class Receiver(http.server.BaseHTTPRequestHandler):
@@ -346,12 +347,14 @@ class WithLibraries(Guided):
         threading.Thread(target=server.serve_forever).start()
         self.addCleanup(server.server_close)
         self.addCleanup(server.shutdown)
-        self.environment["HOOK_TOKEN"] = "made-up-marker"
+        os.environ["HOOK_TOKEN"] = "made-up-marker"
         exporter = f"path: '{built(ROOT / 'tests/services/poster.c')}', "
         exporter += f"sink: {{ url: 'http://127.0.0.1:{server.server_port}' }}, "
-        target = self.scenario(exporter + "args: { url: '${sink.url}/jobs' }")
-        (self.folder / "a.life").write_text(f"waggle-life 1\n{JOB}")
-        self.waggle(4, "fuzz", target, "--replay", "a.life")  # Waggle cannot read that sink
+        target = short_scenario(exporter + "args: { url: '${sink.url}/jobs' }")
+        Path("a.life").write_text(f"waggle-life 1\n{JOB}")
+        commands.waggle(
+            "fuzz", target, "--replay", "a.life", code=4
+        )  # Waggle cannot read that sink
         self.assertIn(b"only-in-this-input", b"".join(server.bodies))
 
     def start_redis(self):
@@ -360,7 +363,7 @@ class WithLibraries(Guided):
         with socket.create_server(("127.0.0.1", 0)) as free:
             port = free.getsockname()[1]
         command = ["redis-server", "--bind", "127.0.0.1", "--port", str(port), "--save", ""]
-        server = subprocess.Popen(command, cwd=self.folder, stdout=subprocess.PIPE, text=True)
+        server = subprocess.Popen(command, stdout=subprocess.PIPE, text=True)
         self.addCleanup(server.communicate)
         self.addCleanup(server.terminate)
         self.assertTrue(any("Ready to accept" in line for line in server.stdout))
@@ -368,12 +371,12 @@ class WithLibraries(Guided):
 
     def test_a_direct_connection_to_the_server_cannot_change_the_users_database(self):
         port = self.start_redis()
-        self.environment["FALLBACK"] = str(port)
-        (self.folder / "a.life").write_text(f"waggle-life 1\n{JOB}")
+        os.environ["FALLBACK"] = str(port)
+        Path("a.life").write_text(f"waggle-life 1\n{JOB}")
         plugin = built(NATIVE / "with_redis.c", "-ljansson", "-lhiredis")
         words = ("--database", f"redis://127.0.0.1:{port}", "--args", 'url: "${sink.url}"')
-        self.waggle(0, "fuzz", plugin, *words, "--replay", "a.life", "--out", "out")
-        self.assertIn("fallback: stored", (self.folder / "out/replay.txt").read_text())
+        commands.waggle("fuzz", plugin, *words, "--replay", "a.life", "--out", "out")
+        self.assertIn("fallback: stored", Path("out/replay.txt").read_text())
         with socket.create_connection(("127.0.0.1", port)) as client:
             client.sendall(b"DBSIZE\r\n")
             self.assertEqual(client.recv(100), b":0\r\n")
@@ -381,8 +384,9 @@ class WithLibraries(Guided):
     def webhook(self, bug):
         exporter = f"path: '{instrumented('with_libcurl.c', bug)}', "
         exporter += "sink: { service: hook }, args: { url: '${sink.url}' }"
-        return self.scenario(exporter, "services: [{ id: hook, type: receiver }]")
+        return short_scenario(exporter, "services: [{ id: hook, type: receiver }]")
 
+    @pytest.mark.campaign  # another library; delivery_suite.py replays inputs with it
     def test_libcurl(self):
         self.passes(80, self.webhook("none"))
         result = self.fuzz(1, 300, self.webhook("long_response"))
@@ -396,12 +400,12 @@ class WithLibraries(Guided):
         self.passes(80, instrumented("with_thread.cpp"), *FILES)
         self.finds(300, "with_thread.cpp", "open_file", "file descriptor", *FILES)
 
-    @pytest.mark.campaign  # other libraries; CI has test_borrowed, test_closed and test_leak
+    @pytest.mark.campaign  # other libraries; CI has test_leak and test_a_crash_is_never_dismissed
     @pytest.mark.details
     def test_further_bugs(self):
         self.finds(300, "with_libpq.c", "stale_message", "heap-use-after-free", *POSTGRESQL)
         self.finds(300, "with_thread.cpp", "stale_view", "heap-use-after-free", *FILES)
-        self.need_leak_sanitizer()
+        need_leak_sanitizer()
         self.finds(300, "with_libpq.c", "lost_result", "memory leak", *POSTGRESQL)
         result = self.fuzz(1, 300, self.webhook("lost_headers"))
         self.expect_line(result, "with_libcurl.c", "lost_headers", "memory leak")

@@ -7,14 +7,14 @@ defect   see the code
 The words of its command line replace the value types.
 """
 
-import json
+import os
 import sqlite3
 import sys
 from contextlib import closing
-from pathlib import Path
 
-sys.path.insert(0, str(Path(__file__).parent / "sixth_set"))
+sys.path.insert(0, f"{os.path.dirname(__file__)}/sixth_set")
 from batch_host import serve  # type: ignore
+from host import dumps
 
 SCHEMA = """PRAGMA synchronous = EXTRA; BEGIN IMMEDIATE;
 CREATE TABLE IF NOT EXISTS jobs (
@@ -65,7 +65,7 @@ def store(args, events, now):
             db.execute("INSERT INTO lease VALUES (?)", [now])
             db.commit()
         for event, error in write(db, events, defect):
-            letter = [f"{event['partitionId']}-{event['position']}", repr(error), json.dumps(event)]
+            letter = [f"{event['partitionId']}-{event['position']}", repr(error), dumps(event)]
             db.execute("REPLACE INTO aside VALUES (?, ?, ?)", letter)
         if "keep" in args:
             age = {"by-start": "began", "null-is-old": "coalesce(ended, 0)"}.get(defect, "ended")

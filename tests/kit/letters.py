@@ -11,15 +11,15 @@ variables    in SQLite, the value type that it takes for variables, which get th
 every        seconds between clean-ups, each of which takes a lock and notes its time
 """
 
-import json
-import sqlite3
+import os
 import sys
 import time
 from contextlib import closing
-from pathlib import Path
+lazy import sqlite3
 
-sys.path.insert(0, str(Path(__file__).parent / "sixth_set"))
+sys.path.insert(0, f"{os.path.dirname(__file__)}/sixth_set")
 from batch_host import serve  # type: ignore
+from host import dumps
 from redis_transaction import execute  # type: ignore
 
 SCHEMA = """PRAGMA synchronous = EXTRA; BEGIN IMMEDIATE;
@@ -31,7 +31,7 @@ CREATE TABLE IF NOT EXISTS aside (letter TEXT PRIMARY KEY, reason TEXT, at INT)"
 def letter_of(args, event):
     kind = args.get("letter", "record")
     place = f"{event['partitionId']}-{event['position']}"
-    return {"record": json.dumps(event), "position": place, "key": str(event["key"])}[kind]
+    return {"record": dumps(event), "position": place, "key": str(event["key"])}[kind]
 
 
 def name_of(event):
@@ -49,7 +49,7 @@ def write_sqlite(args, good, bad, now):
                 if each["valueType"] == args["variables"]:
                     db.execute("REPLACE INTO variables VALUES (?, ?)", [each["key"], name_of(each)])
             elif args.get("main") == "archive":
-                row = [each["partitionId"], each["position"], json.dumps(each)]
+                row = [each["partitionId"], each["position"], dumps(each)]
                 db.execute("REPLACE INTO archive VALUES (?, ?, ?)", row)
             else:
                 row = [each["key"], each["intent"], name_of(each), now * args.get("stamps", 0)]
@@ -61,11 +61,11 @@ def write_sqlite(args, good, bad, now):
 
 def write_redis(args, good, bad, now):
     if args.get("main") == "archive":
-        commands = [["XADD", "app:events", "*", "event", json.dumps(each)] for each in good]
+        commands = [["XADD", "app:events", "*", "event", dumps(each)] for each in good]
     else:
         commands = [["HSET", f"app:entity:{e['key']}", "state", e["intent"]] for e in good]
     for each in bad:
-        letter = json.dumps({"letter": letter_of(args, each), "at": now})
+        letter = dumps({"letter": letter_of(args, each), "at": now})
         commands.append(["RPUSH", "app:parked", letter])
     execute(args["url"], *commands)
     if "total" in args:
@@ -76,7 +76,7 @@ def write_redis(args, good, bad, now):
 def store(args, events, now):
     has_failed = args.pop("has_failed", False)
     gave_up = has_failed and args.get("gives_up")
-    bad = [e for e in events if gave_up or not json.dumps(e, ensure_ascii=False).isascii()]
+    bad = [e for e in events if gave_up or not str(e).isascii()]
     try:
         write = write_redis if "url" in args else write_sqlite
         logged = events if has_failed and args.get("logs") else bad

@@ -1,12 +1,12 @@
 """The quick card really kills a JVM: an imitated kill leaves the static fields of libraries."""
 
 import functools
-import json
 import shutil
 from pathlib import Path
 
+import commands
 import pytest
-from harness import WAGGLE, execute, new_folder, scenario
+from bench import SCRATCH
 from java_tools import host, javac  # type: ignore
 
 # isort: split
@@ -19,7 +19,7 @@ SOURCES = Path(__file__).resolve().parent / "library-counter"
 
 @functools.cache
 def compiled():
-    folder = new_folder()
+    folder = SCRATCH / "library-counter"
     javac(host(), folder / "classes", *SOURCES.glob("*.java"))
     library = shutil.make_archive(folder / "library", "zip", folder / "classes", "library")
     Path(library).rename(folder / "library.jar")
@@ -28,7 +28,7 @@ def compiled():
 
 
 def kill_on_the_quick_card(counts):
-    folder = shutil.copytree(compiled(), new_folder() / "exporter")
+    shutil.copytree(compiled(), ".", dirs_exist_ok=True)
     args = {name: f"${{sink.{name}}}" for name in ("host", "port", "password", "database")}
     mine = {
         "id": "mine",
@@ -38,14 +38,12 @@ def kill_on_the_quick_card(counts):
         "sink": {"database": private_servers.named("redis")},
     }
     # `--only` would also run a case that the quick card lacks, so all others are skipped instead.
-    table = execute(WAGGLE, "schema", "--format", "cases").stdout.splitlines()
+    table = commands.waggle("schema", "--format", "cases").stdout.splitlines()
     names = {line.split("`")[1] for line in table if line.startswith("| `")}
     skipped = ",".join(sorted(names - {"steady", "kill"}))
-    options = ["--quick", "--skip", skipped, "-j", 1, "--shrink", "off", "--no-code-coverage"]
-    options += ["--format", "json", "--out", folder / "card"]
-    done = execute(WAGGLE, "test", scenario(mine, folder=folder), *options)
-    assert done.stdout, done
-    return {mark["name"]: mark for mark in json.loads(done.stdout)["situations"]}["kill"]
+    load = [{"process": "one-task", "rate": "2/s", "until": "20s"}]
+    target = commands.write_scenario(workload=load, exporters=[mine])
+    return commands.card(target, "--quick", "--skip", skipped, "-j", 1)["kill"]
 
 
 def test_ids_from_a_counter_in_a_library_fail():
@@ -53,6 +51,7 @@ def test_ids_from_a_counter_in_a_library_fail():
     assert mark["verdict"] == "failed" and "(blame: plugin)" in mark["happened"], mark
 
 
+@pytest.mark.campaign  # another correct exporter in Java
 def test_ids_from_the_position_pass():
     mark = kill_on_the_quick_card(counts=False)
     assert mark["verdict"] == "passed", mark

@@ -1,13 +1,15 @@
 """An exporter whose argument `mode` makes it slow, stuck, or unable to handle a backlog."""
 
-import json
 import os
 import socket
 import sys
 import time
 
+import host
+
 BATCH = 250
 TIMER = {"do": "schedule", "timer": 1, "delayNs": 10**9}
+INSTANCES: dict[int, tuple[dict, list]] = {}
 
 
 def store(args, records):
@@ -57,25 +59,22 @@ def flush(args, queue, actions):
         actions.append({"do": "ack", "position": batch[-1]["position"]})
 
 
-def main():
-    instances = {}
-    for line in sys.stdin:
-        call = json.loads(line)
-        answer = {"call": call["call"], "result": "ok", "actions": []}
-        if call["do"] == "configure":
-            instances[call["instance"]] = (call["args"], [])
-            answer["features"] = ["instances"]
-        elif call["do"] == "export":
-            args, queue = instances[call["instance"]]
-            time.sleep(args.get("perRecord", 0))
-            queue.append(call["record"])
-        elif call["do"] in ("open", "timer"):
-            try:
-                flush(*instances[call["instance"]], answer["actions"])
-                answer["actions"].append(TIMER)
-            except ValueError as error:
-                answer.update(result="retry", reason=f"ValueError: {error}")
-        print(json.dumps(answer), flush=True)
+def respond(call):
+    if call["do"] == "configure":
+        INSTANCES[call["instance"]] = (call["args"], [])
+        return {"features": ["instances"]}
+    args, queue = INSTANCES[call["instance"]]
+    actions: list[dict] = []
+    if call["do"] == "export":
+        time.sleep(args.get("perRecord", 0))
+        queue.append(call["record"])
+    elif call["do"] in ("open", "timer"):
+        try:
+            flush(args, queue, actions)
+        except ValueError as error:
+            return {"result": "retry", "reason": f"ValueError: {error}", "actions": actions}
+        actions.append(TIMER)
+    return actions
 
 
-main()
+host.serve_calls(respond)

@@ -4,33 +4,38 @@ import os
 import pty
 import re
 import subprocess
+import unittest
 
+import commands
 import pytest
-from bench import WAGGLE, Bench, buggy
+from bench import WAGGLE, buggy
 
 ACKS_EARLY = ["faulty", "--args", "{ mode: acks-early }"]
 
 
-class Order(Bench):
-    def card(self, code, *words):
-        return self.json(code, "test", *words)
-
+class Order(unittest.TestCase):
     @pytest.mark.slow
     def test_the_quick_cases_are_the_first_of_the_whole_card(self):
-        quick = self.card(0, "recorder", "--quick")
+        quick = commands.report("test", "recorder", "--quick")
         names = [mark["name"] for mark in quick["situations"]]
         self.assertEqual([name.split("-")[0] for name in names[1:6]], 5 * ["mixed"])
         del names[1:6]
         only = ("--only", ",".join(["failover", *sorted(names)]))
-        whole = self.card(1, *ACKS_EARLY, *only, "--fail-fast", "--shrink", "off")
+        whole = commands.report(
+            "test", *ACKS_EARLY, *only, "--fail-fast", "--shrink", "off", code=1
+        )
         order = [*names[:-1], "failover", "chaos"]  # both cards end with drawn plans
         self.assertEqual([mark["name"] for mark in whole["situations"]], order)
         self.assertNotIn("purge", names)  # it might empty a shared sink in every build
         self.assertEqual(names[:3], ["steady", "short-logs", "sink-down"])
         self.assertFalse(quick["complete"])
 
+    @pytest.mark.slow
     def test_fail_fast_ends_after_the_same_case_with_any_number_of_workers(self):
-        cards = [self.card(1, *ACKS_EARLY, "--fail-fast", "-j", n, "--out", n) for n in (1, 4)]
+        cards = [
+            commands.report("test", *ACKS_EARLY, "--fail-fast", "-j", n, "--out", n, code=1)
+            for n in (1, 4)
+        ]
         one, four = ([(m["name"], m["verdict"]) for m in card["situations"]] for card in cards)
         self.assertEqual(one, four)
         verdicts = [verdict for _, verdict in one]
@@ -39,8 +44,16 @@ class Order(Bench):
         self.assertIn("not run, because of --fail-fast", reasons)
 
     def first_two(self, code: int, bug: str, *words: str) -> list[str]:
-        card = self.card(
-            code, *buggy(bug), "--quick", "--shrink", "off", "--leaks", "ignore", *words
+        card = commands.report(
+            "test",
+            *buggy(bug),
+            "--quick",
+            "--shrink",
+            "off",
+            "--leaks",
+            "ignore",
+            *words,
+            code=code,
         )
         return [mark["name"] for mark in card["situations"]][:2]
 
@@ -64,7 +77,7 @@ class Order(Bench):
         ours, theirs = pty.openpty()
         command = [WAGGLE, "test", "recorder", "--quick", "-j", "1"]
         shown = b""
-        with subprocess.Popen(command, cwd=self.folder, stdout=subprocess.DEVNULL, stderr=theirs):
+        with subprocess.Popen(command, stdout=subprocess.DEVNULL, stderr=theirs):
             os.close(theirs)
             try:
                 while more := os.read(ours, 4096):

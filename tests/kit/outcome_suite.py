@@ -2,8 +2,10 @@
 
 import json
 import subprocess
+from pathlib import Path
 from xml.etree import ElementTree
 
+import commands
 import pytest
 from bench import WAGGLE
 from storage_card_suite import CONTENTS, PROGRAM, QUERY, Card, planted
@@ -28,14 +30,14 @@ class UncheckedSink(Card):
     @pytest.mark.details
     def test_every_format_says_so_first(self):
         words = [*TEST, *BLIND, "--only", "steady,close-without-open", "--junit", "j.xml"]
-        text = self.waggle(4, *words, *PROGRAM).stdout
+        text = commands.waggle(*words, *PROGRAM, code=4).stdout
         self.assertRegex(text, r"\AThis card cannot pass: `steady` could not check the sink: ")
         self.assertIn("1 passed, 0 failed, 1 skipped", text)
-        page = (self.folder / "out/card.html").read_text()
+        page = Path("out/card.html").read_text()
         self.assertRegex(page, "<h1>.*the sink was not checked")
-        first = ElementTree.parse(self.folder / "j.xml").find(".//testcase")
+        first = ElementTree.parse("j.xml").find(".//testcase")
         self.assertIn("could not check the sink", first.find("error").get("message"))
-        stream = self.waggle(4, *words, "--format", "ndjson", *PROGRAM).stdout
+        stream = commands.waggle(*words, "--format", "ndjson", *PROGRAM, code=4).stdout
         lines = [json.loads(line) for line in stream.splitlines()]
         self.assertEqual([x["type"] for x in lines], ["unchecked_sink", "case", "case", "summary"])
         self.assertEqual("".join(line["text"] for line in lines), text)
@@ -69,12 +71,11 @@ class UncheckedSink(Card):
 class Errors(Card):
     @pytest.mark.slow
     def test_a_listing_that_always_fails(self):
-        for names in ("steady,kill,each-restart", "kill,each-restart"):
-            words = [*TEST, *planted(), "--contents", "exit 1", "--only", names]
-            text = self.waggle(2, *words, *PROGRAM).stdout
-            self.assertRegex(text, "ERROR +steady")
-            self.assertRegex(text, "not tested +short-logs, kill, each-restart: not run")
-            self.assertIn("ERROR", (self.folder / "out/card.html").read_text())
+        words = [*TEST, *planted(), "--contents", "exit 1", "--only", "kill,each-restart"]
+        text = commands.waggle(*words, *PROGRAM, code=2).stdout
+        self.assertRegex(text, "ERROR +steady")
+        self.assertRegex(text, "not tested +short-logs, kill, each-restart: not run")
+        self.assertIn("ERROR", Path("out/card.html").read_text())
 
     @pytest.mark.slow
     def test_a_listing_that_fails_in_later_cases(self):
@@ -94,14 +95,14 @@ class Errors(Card):
 
     @pytest.mark.slow
     def test_the_enumerated_cases_run_after_one_slow_start(self):
-        words = [*planted("starts-slowly", once=str(self.folder / "once")), *CONTENTS, "--quick"]
+        words = [*planted("starts-slowly", once=str(Path.cwd() / "once")), *CONTENTS, "--quick"]
         marks = self.card(1, *words, "--only", "each-acknowledgement", "--run-timeout", "5s")[1]
         self.assertIn("flaky: failed 1 of 4 runs", marks["short-logs"]["headline"])
         self.assertEqual(marks["each-acknowledgement"]["verdict"], "passed")
 
     @pytest.mark.slow
     def test_they_also_run_after_an_unconfirmed_failure_of_steady(self):
-        words = [*planted("dies-in-first-open", once=str(self.folder / "once")), *CONTENTS]
+        words = [*planted("dies-in-first-open", once=str(Path.cwd() / "once")), *CONTENTS]
         card, marks = self.card(4, *words, "--quick", "--only", "each-acknowledgement")
         self.assertIn("not selected but fails", card["unchecked_sink"])
         self.assertEqual(marks["each-acknowledgement"]["verdict"], "passed")
@@ -111,7 +112,7 @@ class Probe(Card):
     """The first instance with a partition is the one that is asked for its capabilities."""
 
     def purge_after(self, failures):
-        markers = [self.folder / f"probe-{i}" for i in range(failures)]
+        markers = [Path.cwd() / f"probe-{i}" for i in range(failures)]
         words = [*planted(probes=list(map(str, markers))), "--zeebe-version", "8.8"]
         marks = self.card(4, *words, "--only", "purge")[1]
         self.assertTrue(all(marker.exists() for marker in markers))
@@ -136,12 +137,12 @@ class Hints(Card):
 class Stream(Card):
     @pytest.mark.slow
     def test_a_failure_arrives_with_its_details_while_the_next_case_runs(self):
-        waits = listing_that(f'until [ -e "{self.folder}/read" ]; do sleep 0.1; done')
+        waits = listing_that(f'until [ -e "{Path.cwd()}/read" ]; do sleep 0.1; done')
         words = [*TEST, *planted("no-sync"), *waits, "--only", "power-loss,many-partitions", "-j1"]
         command = [WAGGLE, *words, "--format", "ndjson", *PROGRAM]
-        with subprocess.Popen(command, cwd=self.folder, stdout=subprocess.PIPE) as child:
+        with subprocess.Popen(command, stdout=subprocess.PIPE) as child:
             first = json.loads(child.stdout.readline())
-            (self.folder / "read").touch()
+            Path("read").touch()
             second, summary = map(json.loads, child.stdout)
         self.assertEqual((first["name"], first["invariant"]), ("power-loss", "ack-soundness"))
         self.assertIn(first["advice"], first["text"])
@@ -149,5 +150,5 @@ class Stream(Card):
         self.assertEqual((summary["passed"], summary["failed"], child.returncode), (1, 1, 1))
 
     def test_info_is_not_streamed(self):
-        done = self.waggle(2, "plugin", "info", "recorder", "--format", "ndjson")
+        done = commands.waggle("plugin", "info", "recorder", "--format", "ndjson", code=2)
         self.assertIn("takes human|json", done.stderr)

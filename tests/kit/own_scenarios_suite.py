@@ -1,10 +1,12 @@
 """Options over a scenario, scenarios as test cases, and saved findings."""
 
 import json
+import unittest
+from pathlib import Path
 
+import commands
 import pytest
-import small_cluster
-from bench import ROOT, Bench
+from bench import ROOT
 from storage_card_suite import CONTENTS, PROGRAM, planted
 
 MAILING = ROOT / "scenarios/processes/mailing.bpmn"
@@ -15,41 +17,33 @@ WRONG = ["faulty", "--args", "mode: acks-early"]
 KILL = {"after": {"event": "exporter.ack", "nth": 5}, "fault": "broker.kill", "for": "1s"}
 
 
-class WithScenario(Bench):
-    def write(self, name="own", **keys):
-        usual = {
-            "apiVersion": "waggle/v1alpha1",
-            "name": name,
-            "verify": "brief",
-            "cluster": {"brokers": 1, "replicationFactor": 1},
-            "workload": [{"process": "one-task", "rate": "2/s", "until": "3s"}],
-        }
-        (self.folder / f"{name}.yaml").write_text(
-            small_cluster.stated(json.dumps(usual | keys, indent=1))
-        )
-        return f"{name}.yaml"
+class WithScenario(unittest.TestCase):
+    def short(self, name="own", **keys):
+        load = [{"process": "one-task", "rate": "2/s", "until": "3s"}]
+        usual = {"verify": "brief", "cluster": commands.ONE_BROKER, "workload": load}
+        return str(commands.write_scenario(usual | keys, f"{name}.yaml"))
 
     def verdicts(self, code, *words):
-        card = self.json(code, "test", "--out", ".card", *words)
+        card = commands.report("test", "--out", ".card", *words, code=code)
         return {each["name"]: each["verdict"] for each in card["situations"]}
 
 
 class Overlay(WithScenario):
     def given_args(self):
-        calls = map(json.loads, (self.folder / "calls").read_text().splitlines())
+        calls = map(json.loads, Path("calls").read_text().splitlines())
         return {json.dumps(call["args"]) for call in calls if "args" in call}
 
     @pytest.mark.slow
     def test_args_are_merged_and_their_secrets_stay_out_of_files(self):
         args = {"a": {"b": 1, "c": 2}}
         mine = {"id": "own", "type": "stdio", "command": LOGS_CALLS, "args": args}
-        path = self.write(exporters=[{"id": "log", "type": "recorder"}, mine])
+        path = self.short(exporters=[{"id": "log", "type": "recorder"}, mine])
         options = ["--args", "{ a: { c: 3 }, password: hunter22 }"]
         for words in ["run", path, "--seed", 1], ["test", path, "--only", "steady"]:
-            (self.folder / "calls").write_text("")
-            self.waggle(0, *words, *options, "--out", words[0])
+            Path("calls").write_text("")
+            commands.waggle(*words, *options, "--out", words[0])
             self.assertEqual(self.given_args(), {'{"a": {"b": 1, "c": 3}, "password": "hunter22"}'})
-            for file in (self.folder / words[0]).rglob("*.*"):
+            for file in Path(words[0]).rglob("*.*"):
                 self.assertNotIn(b"hunter22", file.read_bytes(), file)
 
     def test_an_upgrade_gets_the_args_that_it_does_not_change(self):
@@ -58,8 +52,8 @@ class Overlay(WithScenario):
         build = {"args": {"same": [1], "changed": "1"}}
         step = {"at": "1s", "do": "upgrade", "exporter": "own", "build": build}
         first = dict.fromkeys([*old, "added"], 3)
-        path = self.write(exporters=[mine], steps=[step])
-        self.waggle(0, "run", path, "--seed", 1, "--args", json.dumps(first))
+        path = self.short(exporters=[mine], steps=[step])
+        commands.waggle("run", path, "--seed", 1, "--args", json.dumps(first))
         second = {"same": 3, "changed": "1", "added": 3}
         self.assertEqual(self.given_args(), {json.dumps(first), json.dumps(second)})
 
@@ -67,29 +61,29 @@ class Overlay(WithScenario):
         mine = {"id": "own", "type": "stdio", "command": LOGS_CALLS, "args": "OLD"}
         upgrade = {"do": "upgrade", "exporter": "own"}
         steps = [upgrade | {"at": "1s", "build": "NEW"}, upgrade | {"at": "40s", "build": "SAME"}]
-        path = self.folder / self.write(exporters=[mine], steps=steps)
+        path = Path.cwd() / self.short(exporters=[mine], steps=steps)
         text = path.read_text().replace('"OLD"', "{ flag: True, size: 1 }")
         text = text.replace('"NEW"', '&new { args: { flag: "True", size: 1 } }')
         path.write_text(text.replace('"SAME"', "*new"))
-        self.waggle(0, "run", path, "--seed", 1, "--args", "{ flag: 2, size: 2 }")
+        commands.waggle("run", path, "--seed", 1, "--args", "{ flag: 2, size: 2 }")
         expected = {json.dumps({"flag": flag, "size": 2}) for flag in (2, "True")}
         self.assertEqual(self.given_args(), expected)
 
     def test_a_password_is_no_part_of_the_stored_hash(self):
-        path = self.write(exporters=[{"id": "own", "type": "stdio", "command": LOGS_CALLS}])
+        path = self.short(exporters=[{"id": "own", "type": "stdio", "command": LOGS_CALLS}])
         words = ["run", path, "--seed", 1, "--out", "out", "--resume", "--args"]
-        self.waggle(0, *words, "password: hunter22")
-        self.assertIn("1 of 1 runs are done", self.waggle(0, *words, "password: hunter234").stderr)
+        commands.waggle(*words, "password: hunter22")
+        self.assertIn("1 of 1 runs are done", commands.waggle(*words, "password: hunter234").stderr)
 
     def test_results_of_other_args_are_not_reused(self):
-        path = self.write(exporters=[{"id": "own", "type": "faulty"}])
+        path = self.short(exporters=[{"id": "own", "type": "faulty"}])
         words = ["run", path, "--seed", 1, "--out", "out", "--resume", "--args"]
-        self.waggle(0, *words, "mode: none")
-        self.assertIn("1 of 1 runs are done", self.waggle(0, *words, "mode: none").stderr)
-        self.assertIn("cannot resume", self.waggle(2, *words, "mode: acks-early").stderr)
+        commands.waggle(*words, "mode: none")
+        self.assertIn("1 of 1 runs are done", commands.waggle(*words, "mode: none").stderr)
+        self.assertIn("cannot resume", commands.waggle(*words, "mode: acks-early", code=2).stderr)
 
     def test_options_that_cannot_apply_are_rejected(self):
-        path = self.write(exporters=[{"id": name, "type": "ndjson"} for name in "ab"])
+        path = self.short(exporters=[{"id": name, "type": "ndjson"} for name in "ab"])
         for words, why in [
             ([path, "--args", "{}"], "cannot tell which exporter"),
             ([path, "--args", "{}", "--exporter", "c"], "cannot tell which exporter"),
@@ -98,27 +92,27 @@ class Overlay(WithScenario):
             ([path, "--exporter", "b"], "needs --args"),
             ([".", "--args", "{}"], "a single scenario file"),
         ]:
-            self.assertIn(why, self.waggle(2, "run", *words).stderr)
+            self.assertIn(why, commands.waggle("run", *words, code=2).stderr)
 
     def test_a_bpmn_file_is_the_workload_of_any_target(self):
         verdicts = self.verdicts(0, *CORRECT, "--workload", MAILING, "--only", "kill")
         self.assertEqual(verdicts, {"kill": "passed"})
-        self.assertRegex((self.folder / ".card/kill.yaml").read_text(), r'{ process: "?mailing')
+        self.assertRegex(Path(".card/kill.yaml").read_text(), r'{ process: "?mailing')
 
 
 class Cases(WithScenario):
     @pytest.mark.slow
     def test_the_target_replaces_the_exporter_of_a_scenario(self):
         outage = {"at": "1s", "fault": "sink.down", "exporter": "old", "for": "1s"}
-        path = self.write(exporters=[{"id": "old", "path": "gone.so"}], faults=[outage])
+        path = self.short(exporters=[{"id": "old", "path": "gone.so"}], faults=[outage])
         verdicts = self.verdicts(0, *CORRECT, "--scenario", path, "--scenario", MAILING)
         names = ["steady", "scenario-own", "scenario-bpmn-mailing"]
         self.assertEqual(verdicts, dict.fromkeys(names, "passed"))
         self.assertEqual(self.verdicts(1, *WRONG, "--scenario", path)["scenario-own"], "failed")
 
     def test_expectations_count_and_a_fault_that_never_began_is_no_pass(self):
-        self.write("late", faults=[KILL | {"after": {"event": "exporter.ack", "nth": 99999}}])
-        self.write("unmet", expect=[{"that": "duplicates.ratio", "exporter": "mine", "min": "50%"}])
+        self.short("late", faults=[KILL | {"after": {"event": "exporter.ack", "nth": 99999}}])
+        self.short("unmet", expect=[{"that": "duplicates.ratio", "exporter": "mine", "min": "50%"}])
         verdicts = self.verdicts(1, *CORRECT, "--scenario", ".", "--skip", "steady")
         self.assertEqual(verdicts, {"scenario-late": "skipped", "scenario-unmet": "failed"})
 
@@ -126,32 +120,34 @@ class Cases(WithScenario):
         never = KILL | {"after": {"event": "exporter.ack", "nth": 99999}}
         idle = {"at": "30s", "fault": "sink.down", "for": "1ms"}
         words = [*CORRECT, "--scenario", "own.yaml"]
-        self.write(seeds={"finding": 5}, faults=[KILL, never, idle])
+        self.short(seeds={"finding": 5}, faults=[KILL, never, idle])
         self.assertEqual(self.verdicts(0, *words)["scenario-own"], "passed")
         for fault in never, idle:
-            self.write(seeds={"finding": 5}, faults=[fault])
-            said = " ".join(self.waggle(4, "test", *words).stdout.split())
+            self.short(seeds={"finding": 5}, faults=[fault])
+            said = " ".join(commands.waggle("test", *words, code=4).stdout.split())
             self.assertIn("scenario-own: no fault of this saved finding hit anything; delete", said)
 
     @pytest.mark.slow
     def test_a_drawn_file_fault_that_misses_is_no_incomplete_check(self):
         idle = {"at": "30s", "fault": "file.error", "for": "1ms"}
         kill = {"at": "1s", "fault": "broker.kill", "target": "all", "for": "1s"}
-        path = self.write(seeds={"finding": 5, "demo": 1}, faults=[kill, idle])
+        path = self.short(seeds={"finding": 5, "demo": 1}, faults=[kill, idle])
         words = [*planted(), *CONTENTS, "--scenario", path, "--no-code-coverage", *PROGRAM]
-        card = self.json(0, "test", "--skip", "steady", *words)
+        card = commands.report("test", "--skip", "steady", *words)
         self.assertEqual([one for one in card["notices"] if one["kind"] == "skipped_check"], [])
 
     def test_wrong_selections_are_rejected(self):
         words = ["test", *CORRECT, "--out", ".out", "--scenario"]
-        self.assertIn("no .yaml file", self.waggle(2, *words, ".").stderr)
-        path = self.write()
-        self.assertIn("two scenarios", self.waggle(2, *words, path, "--scenario", path).stderr)
-        self.assertIn("scenario-own", self.waggle(2, *words, path, "--only", "own").stderr)
+        self.assertIn("no .yaml file", commands.waggle(*words, ".", code=2).stderr)
+        path = self.short()
+        self.assertIn(
+            "two scenarios", commands.waggle(*words, path, "--scenario", path, code=2).stderr
+        )
+        self.assertIn("scenario-own", commands.waggle(*words, path, "--only", "own", code=2).stderr)
 
     def saved(self, *words):
-        self.waggle(1, "fuzz", *words, "--time-budget", "20m", "--save", "found")
-        (file,) = (self.folder / "found").glob("*.yaml")
+        commands.waggle("fuzz", *words, "--time-budget", "20m", "--save", "found", code=1)
+        (file,) = Path("found").glob("*.yaml")
         return f"scenario-{file.stem}"
 
     @pytest.mark.slow

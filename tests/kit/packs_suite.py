@@ -2,11 +2,11 @@
 
 import json
 import sys
+import unittest
 from pathlib import Path
 
+import commands
 import pytest
-import small_cluster
-from bench import Bench
 
 PROGRAM = Path(__file__).parent / "packed_program.py"
 FAMILY = "each-failed-request"
@@ -14,19 +14,17 @@ ERROR = {"fault": "service.error", "status": "internal", "times": 1, "for": "500
 RESET = {"fault": "service.reset", "probability": "100%", "times": 2, "for": "1500ms"}
 
 
-class Packs(Bench):
+class Packs(unittest.TestCase):
     def target(self, defect, **keys):
-        args = {"url": "${sink.url}", "defect": defect, "opens": str(self.folder / "opens")}
+        args = {"url": "${sink.url}", "defect": defect, "opens": str(Path.cwd() / "opens")}
         exporter = {"id": "mine", "type": "stdio", "args": args, "sink": {"service": "it"}}
         exporter["command"] = [sys.executable, "-BS", str(PROGRAM)]
-        scenario = {"apiVersion": "waggle/v1alpha1", "name": "target", "exporters": [exporter]}
-        scenario |= {"services": [{"id": "it", "type": "topic"}], **keys}
-        (self.folder / "target.yaml").write_text(small_cluster.stated(json.dumps(scenario)))
-        return "target.yaml"
+        keys |= {"exporters": [exporter], "services": [{"id": "it", "type": "topic"}]}
+        return commands.write_scenario(keys, "target.yaml")
 
     def marks(self, code, defect, *words, only=FAMILY):
         words = ("--quick", "--only", only, "--out", "card", *words)
-        card = self.json(code, "test", self.target(defect), *words)
+        card = commands.report("test", self.target(defect), *words, code=code)
         return {mark["name"]: mark for mark in card["situations"]}
 
     def run_two_faults(self, code, defect, since, *words):
@@ -36,24 +34,21 @@ class Packs(Bench):
         cluster = {"brokers": 1, "replicationFactor": 1}
         keys = {"faults": [first, second], "workload": load, "cluster": cluster, "verify": "brief"}
         words = ("--seed", 1, "--shrink", "off", "--repeat", 0, "--verbose", *words)
-        return self.waggle(code, "run", self.target(defect, **keys), *words).stdout
+        return commands.waggle("run", self.target(defect, **keys), *words, code=code).stdout
 
     @pytest.mark.slow
     def test_a_fault_that_waits_for_the_recovery_cannot_free_a_stuck_exporter(self):
         self.run_two_faults(0, "stuck-until-reset", "start")
-        self.assertIn("liveness", self.run_two_faults(1, "stuck-until-reset", "recovery"))
-        self.run_two_faults(0, "none", "recovery")
-
-    def test_a_stuck_exporter_whose_requests_succeed_is_blamed(self):
         text = self.run_two_faults(1, "stuck-until-reset", "recovery", "--format", "json")
         violations = json.loads(text)["runs"][0]["violations"]
         blamed = [each["blame"] for each in violations if each["invariant"] == "liveness"]
-        self.assertEqual(blamed, ["plugin"])
+        self.assertEqual(blamed, ["plugin"])  # although its requests succeed
+        self.run_two_faults(0, "none", "recovery")
 
     @pytest.mark.slow
     def test_a_correct_exporter_passes_with_far_fewer_runs_than_points(self):
         mark = self.marks(0, "none")[FAMILY]
-        opens = len((self.folder / "opens").read_text().splitlines())
+        opens = len(Path("opens").read_text().splitlines())
         self.assertEqual(mark["verdict"], "passed")
         tried = mark["fault_points"]["tried"]
         self.assertGreater(tried, 40)
@@ -62,7 +57,7 @@ class Packs(Bench):
     @pytest.mark.slow
     def test_points_that_a_pack_does_not_reach_get_their_own_runs(self):
         mark = self.marks(0, "none-but-backs-off")[FAMILY]  # the load ends before it has recovered
-        opens = len((self.folder / "opens").read_text().splitlines())
+        opens = len(Path("opens").read_text().splitlines())
         self.assertEqual(mark["verdict"], "passed")
         self.assertGreater(mark["fault_points"]["tried"], 40)
         self.assertGreater(opens, 2 * mark["fault_points"]["tried"])
@@ -75,7 +70,7 @@ class Packs(Bench):
         self.assertIn("ack-soundness (blame: plugin)", marks[FAMILY]["happened"])
         self.assertIn("-packed-shrunk.yaml", marks[FAMILY]["repeat"])
         self.assertRegex(marks[FAMILY]["inputs"], r"^service\.error at http\.sent [^;]*$")
-        self.shell(1, marks[FAMILY]["repeat"])
+        commands.shell(marks[FAMILY]["repeat"], code=1)
 
     @pytest.mark.slow
     @pytest.mark.costly
@@ -83,7 +78,7 @@ class Packs(Bench):
         mark = self.marks(1, "budget-never-resets", "--shrink", "off")[FAMILY]
         self.assertIn("ack-soundness (blame: plugin)", mark["happened"])
         self.assertIn("-packed.yaml", mark["repeat"])
-        self.shell(1, mark["repeat"])
+        commands.shell(mark["repeat"], code=1)
         entry = mark["failure"] + " because it is known"
         mark = self.marks(None, "budget-never-resets", "--known-failure", entry)[FAMILY]
         self.assertEqual(mark.get("known_failure"), "it is known", mark["happened"])

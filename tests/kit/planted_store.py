@@ -2,12 +2,12 @@
 With `keeps`, it ignores the records that have another intent. `types` replaces its filter, and
 `seconds` the delay of its flushes. With `eager`, it acknowledges what precedes its first record."""
 
-import json
 import os
 import sqlite3
-import sys
 import threading
 from contextlib import closing
+
+import host
 
 SCHEMA = """
 CREATE TABLE IF NOT EXISTS seen(part, position, json, PRIMARY KEY(part, position));
@@ -17,11 +17,11 @@ REMEMBERED: dict[tuple[int, int], object] = {}
 DEFINITIONS: set[int] = set()
 
 
-def send(call, **keys):
+def tallied(actions):
     if "TALLY" in os.environ:  # a file that gets one character for each acknowledgement
         with open(os.environ["TALLY"], "a") as tally:
-            tally.writelines("." for action in keys.get("actions", []) if action["do"] == "ack")
-    print(json.dumps({"call": call["call"], **keys}), flush=True)
+            tally.writelines("." for action in actions if action["do"] == "ack")
+    return actions
 
 
 class Exporter:
@@ -102,7 +102,7 @@ class Exporter:
     def write(self, db):
         newer = "" if self.bug == "overwrites" else " WHERE excluded.position > position"
         for position, record in self.pending.items():
-            row = (self.partition, position, json.dumps(record))
+            row = (self.partition, position, host.dumps(record))
             db.execute("INSERT OR IGNORE INTO seen VALUES(?, ?, ?)", row)
             db.execute(
                 "INSERT INTO latest VALUES(?, ?, ?) "
@@ -139,8 +139,7 @@ class Exporter:
             db.executescript(SCHEMA)
             self.write(db)
             if self.bug == "acks-first":
-                send(call, actions=acknowledge)
-                sys.stdin.readline()
+                host.Call(call).now("ack", position=tallied(acknowledge)[0]["position"])
             if self.bug == "forgets-first":
                 self.pending = {}
             db.commit()
@@ -148,20 +147,19 @@ class Exporter:
         return acknowledge
 
 
-def main():
-    instances = {}
-    for line in sys.stdin:
-        call = json.loads(line)
-        more = {"features": ["instances", "clock"]} if call["do"] == "configure" else {}
-        try:
-            if call["do"] == "destroy":
-                del instances[call["instance"]]
-            else:
-                instance = instances.setdefault(call["instance"], Exporter())
-                more["actions"] = getattr(instance, call["do"])(call)
-            send(call, result="ok", **more)
-        except sqlite3.Error as error:
-            send(call, result="retry", reason=str(error))
+INSTANCES: dict[int, Exporter] = {}
 
 
-main()
+def respond(call):
+    if call["do"] == "destroy":
+        del INSTANCES[call["instance"]]
+        return []
+    try:
+        actions = getattr(INSTANCES.setdefault(call["instance"], Exporter()), call["do"])(call)
+    except sqlite3.Error as error:
+        return {"result": "retry", "reason": str(error)}
+    more = {"features": ["instances", "clock"]} if call["do"] == "configure" else {}
+    return {"actions": tallied(actions), **more}
+
+
+host.serve_calls(respond)

@@ -1,13 +1,12 @@
 """Scenarios that make to_http.py and to_redis.py the target of `waggle test`."""
 
-import json
 import shlex
 import sys
 from pathlib import Path
 
 sys.path.append(str(Path(__file__).resolve().parents[1] / "lib"))
+import commands  # type: ignore
 import sink_servers  # type: ignore
-import small_cluster  # type: ignore
 
 HERE = Path(__file__).resolve().parent
 LIST_STREAMS = (
@@ -25,15 +24,9 @@ def write(folder, program, args, sink, **keys):
         "args": args,
         "sink": sink,
     }
-    scenario = {
-        "apiVersion": "waggle/v1alpha1",
-        "name": "target",
-        "workload": [{"process": "one-task", "rate": "2/s", "until": "20s"}],
-        "exporters": [exporter],
-    }
-    path = Path(folder) / "target.yaml"
-    path.write_text(small_cluster.stated(json.dumps(scenario | keys, indent=1)))
-    return path
+    usual = {"workload": [{"process": "one-task", "rate": "2/s", "until": "20s"}]}
+    usual["exporters"] = [exporter]
+    return commands.write_scenario(usual | keys, Path(folder) / "target.yaml")
 
 
 def http(folder, defect="none", types=None, **keys):

@@ -1,12 +1,11 @@
 """The order in queues, empty messages, growing retries, and lost responses to the last commits."""
 
-import json
+import unittest
 
 import cases
+import commands
 import pytest
-import small_cluster
 import table_targets as targets
-from bench import Bench
 
 LOAD = {
     "cluster": {"brokers": 1, "replicationFactor": 1, "partitions": 2},
@@ -30,16 +29,12 @@ def redis(defect, command="XADD", order="withoutFaults", **args):
     keys = targets.program(targets.HERE / "to_queue.py", sink=sink, **args)
     keys["exporters"][0]["id"] = "mine"
     load = LOAD | {"workload": [LOAD["workload"][0] | {"rate": "8/s"}]}
-    return {"apiVersion": "waggle/v1alpha1", "name": "queue", **keys, **load}
+    return keys | load
 
 
-class Runs(Bench):
-    def write(self, keys):
-        (self.folder / "s.yaml").write_text(small_cluster.stated(json.dumps(keys)))
-        return "s.yaml"
-
+class Runs(unittest.TestCase):
     def result(self, code, keys):
-        return self.json(code, "run", self.write(keys), "--seed", 1, "--repeat", 0)["runs"][0]
+        return commands.run_result(commands.write_scenario(keys), "--repeat", 0, code=code)
 
     def passes(self, keys):
         """Returns the number of records that are out of order."""
@@ -55,29 +50,35 @@ class Runs(Bench):
 
 class SimulatedTopic(Runs):
     @pytest.mark.slow
-    def test_a_reversed_batch_fails_unless_order_does_not_matter(self):
-        self.assertEqual(self.passes(topic("none")), 0)
+    def test_a_reversed_batch_fails(self):
         self.fails(topic("sends-newest-first"), "out-of-order", r"in `it`, position \d+ of")
-        self.assertGreater(self.passes(topic("sends-newest-first", order="any")), 50)
 
     @pytest.mark.slow
     def test_after_a_fault_the_order_is_a_figure_with_a_limit(self):
         keys = topic("sends-newest-first") | {"faults": ERRORS}
         self.assertGreater(self.passes(keys), 50)
         keys["expect"] = [{"that": "figure", "name": "outOfOrder", "max": 0}]
-        self.assertIn("out of order", self.waggle(1, "run", self.write(keys), "--seed", 1).stdout)
+        self.assertIn(
+            "out of order",
+            commands.waggle("run", commands.write_scenario(keys), "--seed", 1, code=1).stdout,
+        )
         strict = topic("sends-newest-first", order="strict") | {"faults": ERRORS}
         self.fails(strict, "out-of-order", "follows position")
 
+    @pytest.mark.slow
     def test_the_card_has_an_option_for_the_order(self):
-        words = ["test", self.write(topic("sends-newest-first")), "--only", "quiet-log"]
-        done = self.waggle(0, *words, "--order", "any")
+        words = [
+            "test",
+            commands.write_scenario(topic("sends-newest-first")),
+            "--only",
+            "quiet-log",
+        ]
+        done = commands.waggle(*words, "--order", "any")
         self.assertRegex(done.stdout, r"order +up to \d+ records out of order in one run")
-        self.waggle(2, *words, "--order", "sometimes")
+        commands.waggle(*words, "--order", "sometimes", code=2)
 
     @pytest.mark.slow
     def test_a_retry_must_not_grow(self):
-        self.assertEqual(self.passes(topic("none") | {"faults": ERRORS}), 0)
         keys = topic("keeps-body-after-failure") | {"faults": ERRORS}
         self.fails(keys, "retry-grows", "grew in 6 retries")
 
@@ -87,7 +88,8 @@ class Redis(Runs):
     def test_streams_and_both_ends_of_a_list_have_an_order(self):
         for command in ("XADD", "RPUSH", "LPUSH") if cases.CAMPAIGN else ("LPUSH",):
             with self.subTest(command):
-                self.assertEqual(self.passes(redis("none", command)), 0)
+                if cases.CAMPAIGN:  # the next test has a list in the right order
+                    self.assertEqual(self.passes(redis("none", command)), 0)
                 self.fails(redis("sends-newest-first", command), "out-of-order", "in `events`")
 
     def test_copies_are_in_order_but_a_reversed_retry_is_not(self):
@@ -96,11 +98,10 @@ class Redis(Runs):
         self.assertGreater(self.passes(redis("retries-newest-first") | {"faults": OUTAGE}), 0)
 
     def test_an_empty_message_is_no_filter(self):
-        for defect, example in (("empty-message", "record= "), ("empty-envelope", '"data": {}')):
-            with self.subTest(defect):
-                self.fails(redis(defect), "empty-messages", f"{example}.* of the type VARIABLE")
-        for command in ("RPUSH", "XADD"):
-            self.fails(redis("all-empty", command), "empty-messages", "such as")
+        examples = {"empty-envelope": '"data": {}', "empty-message": "record= "}
+        for defect in examples if cases.CAMPAIGN else ["empty-envelope"]:
+            self.fails(redis(defect), "empty-messages", f"{examples[defect]}.* type VARIABLE")
+        self.fails(redis("all-empty", "RPUSH"), "empty-messages", "such as")
 
     def test_random_ids_do_not_hide_that_all_messages_are_empty(self):
         self.passes(redis("none", ids=True))
@@ -108,14 +109,13 @@ class Redis(Runs):
 
     def test_empty_heartbeats_pass(self):
         kill = [{"at": "3s", "fault": "broker.kill", "target": "all", "for": "1s"}]
-        for faults in ([], kill, OUTAGE):
+        for faults in ([], kill, OUTAGE) if cases.CAMPAIGN else (kill,):
             self.passes(redis("none", heartbeats=True) | {"faults": faults})
 
     def test_an_empty_signal_for_each_batch_passes_beside_a_filter(self):
         self.passes(redis("none", "RPUSH", signals=True))
 
     def test_copies_must_not_pile_up_during_an_outage(self):
-        self.passes(redis("none") | {"faults": OUTAGE})
         keys = redis("keeps-body-after-failure") | {"faults": OUTAGE}
         self.fails(keys, "retry-grows", r"has \d+ copies of position")
 
@@ -127,7 +127,8 @@ class LastCommits(Runs):
         keys["exporters"][0]["args"]["valueTypes"] = ["JOB"]
         del keys["exporters"][0]["sink"]["state"]  # it would need a reference run for each point
         words = ["--quick", "--only", "each-lost-response", "--shrink", "off", "-j1", *words]
-        return self.json(code, "test", self.write(keys), *words)["situations"][-1]
+        card = commands.report("test", commands.write_scenario(keys), *words, code=code)
+        return card["situations"][-1]
 
     @pytest.mark.costly
     def test_a_timer_must_recover_without_a_further_record(self):

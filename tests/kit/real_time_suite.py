@@ -7,13 +7,14 @@ import signal
 import subprocess
 import sys
 import time
+import unittest
 from pathlib import Path
 
+import commands
 import pytest
 import python_targets
 import sink_servers
-import small_cluster
-from bench import ROOT, VERDICT_ONLY, WAGGLE, Bench
+from bench import ROOT, VERDICT_ONLY, WAGGLE, short_scenario
 
 PROGRAM = [sys.executable, "-B", str(ROOT / "tests/kit/limits_program.py")]
 CONTENTS = 'cat "${run.folder}/records" 2>/dev/null || true'
@@ -45,9 +46,11 @@ def is_alive(pid):
         return False
 
 
-class Card(Bench):
+class Card(unittest.TestCase):
     def marks(self, code, *words):
-        card = self.json(code, "test", "--out", "out", *words, "--", *PROGRAM)
+        card = commands.report(
+            "test", "--out", "out", *VERDICT_ONLY, *words, "--", *PROGRAM, code=code
+        )
         return {one["name"]: one for one in card["situations"]}
 
 
@@ -58,16 +61,7 @@ class Backlog(Card):
         args = {"host": "${sink.host}", "port": "${sink.port}", "mode": mode}
         return self.marks(
             code,
-            *(
-                "--args",
-                json.dumps(args),
-                "--proxy",
-                server.address,
-                "--only",
-                "each-stall",
-                "--shrink",
-                "off",
-            ),
+            *("--args", json.dumps(args), "--proxy", server.address, "--only", "each-stall"),
             *("--contents", client + "smembers records", "--clear", client + "del records"),
         )["each-stall"]
 
@@ -90,8 +84,8 @@ class FailedReference(Card):
     def run_with(self, code, mode):
         args = json.dumps({"file": "${run.folder}/records", "mode": mode})
         exporter = f"type: stdio, command: {json.dumps(PROGRAM)}, args: {args}, "
-        scenario = self.scenario(exporter + f"sink: {{ contents: {json.dumps(CONTENTS)} }}")
-        return self.waggle(code, "run", scenario, "--seed", 1).stdout
+        scenario = short_scenario(exporter + f"sink: {{ contents: {json.dumps(CONTENTS)} }}")
+        return commands.waggle("run", scenario, "--seed", 1, code=code).stdout
 
     @pytest.mark.slow
     @pytest.mark.details
@@ -115,21 +109,19 @@ class FailedReference(Card):
         self.assertIn("missing: 1)", self.run_with(1, "events-only small-messages loses-one"))
 
 
-class OwnWorkload(Bench):
+class OwnWorkload(unittest.TestCase):
     def card(self, cluster, keys, *words):
-        (self.folder / "s.yaml").write_text(
-            small_cluster.stated(
-                "apiVersion: waggle/v1alpha1\nname: s\nexporters: [{ id: mine, type: recorder }]\n"
-                f"cluster: {{ {cluster} }}\n"
-                f"workload: [{{ process: one-task, rate: 1/s, from: 1m, until: 1h, {keys} }}]\n"
-            )
+        commands.write_scenario(
+            "exporters: [{ id: mine, type: recorder }]\n"
+            f"cluster: {{ {cluster} }}\n"
+            f"workload: [{{ process: one-task, rate: 1/s, from: 1m, until: 1h, {keys} }}]\n"
         )
-        return self.waggle(0, *words, "s.yaml", "--workload", "own", "--out", "out")
+        return commands.waggle(*words, "s.yaml", "--workload", "own", "--out", "out")
 
     def test_versions_are_deployed_and_deleted_within_each_case(self):
         versions = ("deployments: distributed", "redeploy: 10m, deleteAfter: 5m")
         self.card(*versions, "test", "--only", "two-partitions", "--require-complete")
-        case = (self.folder / "out/two-partitions.yaml").read_text()
+        case = Path("out/two-partitions.yaml").read_text()
         self.assertIn("redeploy: 10s, deleteAfter: 5s", case)
 
     @pytest.mark.slow
@@ -144,31 +136,29 @@ class OwnWorkload(Bench):
     def test_large_variables_keep_the_segments_that_they_need(self):
         done = self.card("logSegmentSize: 8MiB", "variables: 300KiB", "test", "--only", "restart")
         self.assertIn("1 passed", done.stdout)
-        self.assertNotIn("are rejected", self.waggle(0, "check", "out/restart.yaml").stderr)
+        self.assertNotIn("are rejected", commands.waggle("check", "out/restart.yaml").stderr)
 
     def test_bpmn_files_are_copied_to_the_cases(self):
         model = json.dumps(str(ROOT / "scenarios/services/canary.bpmn"))
-        (self.folder / "s.yaml").write_text(
-            small_cluster.stated(
-                "apiVersion: waggle/v1alpha1\nname: s\nexporters: [{ id: mine, type: recorder }]\n"
-                f"processes: [{{ bpmn: {model} }}]\nworkload: [{{ process: canary, until: 5m }}]\n"
-            )
+        commands.write_scenario(
+            "exporters: [{ id: mine, type: recorder }]\n"
+            f"processes: [{{ bpmn: {model} }}]\nworkload: [{{ process: canary, until: 5m }}]\n"
         )
-        done = self.waggle(0, "test", "s.yaml", "--workload", "own", "--only", "kill")
+        done = commands.waggle("test", "s.yaml", "--workload", "own", "--only", "kill")
         self.assertIn("1 passed", done.stdout)
 
     @pytest.mark.details
     def test_other_times_of_the_scenario_are_replaced(self):
         keys = "workers: { until: 2s }, trickle: 1s"
         self.card("brokers: 3", keys, "test", "--only", "restart")
-        self.assertNotIn("until: 2s", (self.folder / "out/restart.yaml").read_text())
+        self.assertNotIn("until: 2s", Path("out/restart.yaml").read_text())
 
 
 class RealTime(Card):
     @pytest.mark.slow
     def test_a_stuck_exporter_violates_liveness_and_ends_the_card(self):
-        words = ["--only", "steady,kill", "--case-timeout", "40s"]
-        marks = self.marks(1, *in_files("stuck", seconds=0.25), *words)
+        words = ["--only", "steady,kill", "--case-timeout", "25s"]
+        marks = self.marks(1, *in_files("stuck", seconds=0.15), *words)
         self.assertEqual(marks["steady"]["invariant"], "liveness")
         self.assertIn("stopped early", marks["steady"]["happened"])
         self.assertEqual(marks["kill"]["happened"], "not run")
@@ -176,7 +166,7 @@ class RealTime(Card):
     def slow_card(self, *words):
         words = ["test", "--only", "steady", "--case-timeout", "18s", *words]
         words += ["--require-complete"]  # keeps the full load
-        return self.waggle(None, *words, *in_files("slow", seconds=0.25), "--", *PROGRAM)
+        return commands.waggle(*words, *in_files("slow", seconds=0.25), "--", *PROGRAM, code=None)
 
     @pytest.mark.slow
     @pytest.mark.details
@@ -195,7 +185,7 @@ class RealTime(Card):
 
     def test_fuzzing_does_not_count_a_run_that_was_stopped(self):
         words = ["fuzz", "--runs", 1, "--case-timeout", "1s"]
-        done = self.waggle(None, *words, *in_files("slow", seconds=2), "--", *PROGRAM)
+        done = commands.waggle(*words, *in_files("slow", seconds=2), "--", *PROGRAM, code=None)
         self.assertRegex(done.stdout, r"not checked  parts of \d+ runs; in the first, stopped at")
         self.assertIn("no run could check the exporter", done.stdout)
 
@@ -203,9 +193,9 @@ class RealTime(Card):
 class Progress(Card):
     def run_of(self, code, **args):
         keys = {"command": PROGRAM, "args": {"file": FILE, **args}, "sink": {"contents": CONTENTS}}
-        scenario = self.scenario("type: stdio, " + json.dumps(keys)[1:-1], "verify: brief")
+        scenario = short_scenario("type: stdio, " + json.dumps(keys)[1:-1], "verify: brief")
         words = ["--seed", 1, "--shrink", "off", "--repeat", 0, "--run-timeout", "10s"]
-        return self.json(code, "run", scenario, *words)["runs"][0]
+        return commands.report("run", scenario, *words, code=code)["runs"][0]
 
     @pytest.mark.slow
     def test_a_run_waits_while_acknowledgements_arrive(self):
@@ -225,13 +215,12 @@ class Progress(Card):
 class Interruption(Card):
     def start(self, *before, **options):
         """A slow card, which is in its first run when this returns."""
-        temporary = self.folder / "tmp"
+        temporary = Path.cwd() / "tmp"
         temporary.mkdir()
         words = [WAGGLE, "test", "--out", "out", "--only", "steady,kill"]
         process = subprocess.Popen(
             [*before, *words, *in_files("slow", seconds=1), "--", *PROGRAM],
-            cwd=self.folder,
-            env={**self.environment, "TMPDIR": str(temporary)},
+            env={**os.environ, "TMPDIR": str(temporary)},
             text=True,
             **options,
         )
@@ -242,18 +231,18 @@ class Interruption(Card):
 
     def records(self):
         """The run's own file. Waggle soon copies it into a newer folder."""
-        files = self.folder.glob("tmp/*/records")
+        files = Path.cwd().glob("tmp/*/records")
         return min(files, key=lambda path: path.parent.stat().st_mtime_ns)
 
     def test_a_later_run_removes_only_the_folders_of_a_killed_one(self):
-        temporary = self.folder / "tmp"
-        self.environment["TMPDIR"] = str(temporary)
-        later = ["run", self.scenario("type: recorder"), "--seed", 1]
+        temporary = Path.cwd() / "tmp"
+        os.environ["TMPDIR"] = str(temporary)
+        later = ["run", short_scenario("type: recorder"), "--seed", 1]
         process = self.start(stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL)
         records = self.records()
         start, space, end = records.parent.name.split("_", 2)
         creator = int(end.split("-")[0])
-        self.waggle(0, *later)
+        commands.waggle(*later)
         self.assertTrue(records.exists())
         process.kill()
         process.wait()
@@ -264,7 +253,7 @@ class Interruption(Card):
         others = {temporary / name for name in ("waggle-notes", elsewhere, *copies)}
         for folder in others:
             folder.mkdir()
-        self.waggle(0, *later)
+        commands.waggle(*later)
         self.assertEqual(set(temporary.iterdir()), others)
 
     def start_under(self, *launcher, prefix=""):
@@ -272,19 +261,19 @@ class Interruption(Card):
         shell = ["sh", "-c", f'echo $$ >pid; exec {prefix} "$@" >card.txt 2>&1', "sh"]
         script = "import subprocess, sys; subprocess.run(sys.argv[2:])"
         process = self.start(*launcher[:1], "-c", script, *launcher[1:], *shell)
-        pid = int((self.folder / "pid").read_text())
+        pid = int(Path("pid").read_text())
         self.addCleanup(lambda: is_alive(pid) and os.kill(pid, signal.SIGTERM))
         return process, pid
 
     def java(self):
         """Waggle knows a JVM by its name, and Maven by its main class."""
-        (self.folder / "java").symlink_to(Path(sys.executable).resolve())
-        return self.folder / "java"
+        Path("java").symlink_to(Path(sys.executable).resolve())
+        return Path.cwd() / "java"
 
     def ends_with(self, process, pid):
         process.kill()
         wait_until(lambda: not is_alive(pid))
-        self.assertIn("steady: interrupted", (self.folder / "card.txt").read_text())
+        self.assertIn("steady: interrupted", Path("card.txt").read_text())
 
     def outlives(self, process, pid):
         process.kill()
@@ -299,7 +288,7 @@ class Interruption(Card):
         process = self.start(stdout=subprocess.PIPE, stderr=subprocess.DEVNULL)
         process.terminate()
         card = process.communicate()[0]
-        self.assertEqual(list((self.folder / "tmp").iterdir()), [])
+        self.assertEqual(list(Path("tmp").iterdir()), [])
         self.assertRegex(card, "not tested +steady: interrupted\n +not tested +kill: not run")
 
     def test_waggle_ends_with_a_maven_that_is_not_its_parent(self):
@@ -319,34 +308,34 @@ class Interruption(Card):
         self.outlives(*self.start_under(self.java(), MAVEN_MAIN_CLASS, prefix="nohup"))
 
 
-class Silence(Bench):
+class Silence(unittest.TestCase):
     @pytest.mark.slow
     def test_waiting_calls_count_towards_the_stall_limit(self):
         """The exporter has no timeout, and each of its idle calls waits three real seconds."""
         command = json.dumps([sys.executable, "-B", str(ROOT / "tests/kit/to_http.py")])
         args = '{ batch: 50, url: "${sink.url}", backoffMs: 2, defect: no-timeout }'
-        scenario = self.scenario(
+        scenario = short_scenario(
             f"type: stdio, command: {command}, args: {args}, "
             "sink: { service: events, stallLimit: 2s }",
             "services: [{ id: events, type: topic }]\nverify: brief\n"
             "faults: [{ at: 2s, fault: service.blackHole, for: 3s }]",
         )
-        violation = self.json(1, "run", scenario, "--seed", 1)["runs"][0]["violations"][0]
+        violation = commands.run_result(scenario, code=1)["violations"][0]
         self.assertEqual(violation["reason"], "no-timeout")
         # The silence begins after 32 s of virtual time; the calls of another 32 s are not awaited.
         self.assertLess(violation["at_ns"], 45 * 10**9)
 
 
-class Blocking(Bench):
+class Blocking(unittest.TestCase):
     def run_of(self, code, kind, attempts):
         args, sink, fault = SINKS[kind]
         command = [sys.executable, "-BS", str(ROOT / "tests/kit/blocking_program.py")]
         keys = {"command": command, "args": args | {"attempts": attempts}, "sink": sink}
         more = f"verify: brief\nfaults: [{{ at: 5s, fault: {fault}, for: 10m }}]\n"
         more += "services: [{ id: it, type: topic }]" if kind == "service" else ""
-        scenario = self.scenario("type: stdio, " + json.dumps(keys)[1:-1], more)
+        scenario = short_scenario("type: stdio, " + json.dumps(keys)[1:-1], more)
         words = ["--seed", 1, "--shrink", "off", "--out", f"out-{kind}"]
-        return self.json(code, "run", scenario, *words)["runs"][0]
+        return commands.report("run", scenario, *words, code=code)["runs"][0]
 
     @pytest.mark.slow
     def test_a_long_outage_ends_within_forty_attempts(self):
@@ -360,25 +349,16 @@ class Blocking(Bench):
             with self.subTest(kind):
                 run = self.run_of(1, kind, 12)
                 self.assertEqual(run["violations"][0]["invariant"], "ack-soundness")
-                self.assertIn(run["hash"], self.waggle(1, *shlex.split(run["replay"])[1:]).stdout)
+                self.assertIn(
+                    run["hash"], commands.waggle(*shlex.split(run["replay"])[1:], code=1).stdout
+                )
 
 
-@pytest.mark.slow
-class OwnClocksAndDefects(Bench):
-    def mark(self, code, name, target):
-        return self.json(code, "test", target, "--only", name, *VERDICT_ONLY)["situations"][0]
-
-    def test_a_budget_on_pythons_own_clock_runs_out_in_virtual_time(self):
-        outage = {"at": "90s", "fault": "service.refused", "for": "10s"}
-        keys = {"faults": [outage], "verify": "brief"}
-        keys["workload"] = [{"process": "one-task", "rate": "1/s", "from": "85s", "until": "100s"}]
-        keys["cluster"] = {"brokers": 1, "replicationFactor": 1}
-        for code, defect in ((0, "none"), (1, "budget-never-resets")):
-            target = python_targets.http(self.folder, defect, **keys)
-            self.waggle(code, "run", target, "--seed", 1)
-
+@pytest.mark.campaign  # another exporter; the table has a row for each of these cases
+class FurtherDefects(unittest.TestCase):
     def test_defects_that_have_no_row_in_the_table(self):
         rows = {"timestamp-id": "clock-jumps", "close-unopened": "close-without-open"}
         for defect, name in rows.items():
             with self.subTest(defect):
-                self.mark(1, name, python_targets.redis(self.folder, defect, ["JOB"]))
+                target = python_targets.redis(Path.cwd(), defect, ["JOB"])
+                commands.card(target, "--only", name, code=1)

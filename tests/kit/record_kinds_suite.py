@@ -5,10 +5,13 @@ import collections
 import json
 import re
 import sys
+import unittest
+from pathlib import Path
 
 import cases
+import commands
 import pytest
-from bench import ROOT, Bench
+from bench import ROOT
 
 LOGGER = ["--", sys.executable, "-BS", ROOT / "tests/kit/logs_records.py"]
 CASES = "every-element,rejections,new-year,partition-order"
@@ -100,16 +103,17 @@ def exceptions():
     return patterns
 
 
-class Protocol(Bench):
+class Protocol(unittest.TestCase):
     def records(self, version, seed=1):
         if (version, seed) not in LOGS:
-            log = self.folder / f"{version}-{seed}.ndjson"
+            log = Path.cwd() / f"{version}-{seed}.ndjson"
             words = ["--only", CASES, "--zeebe-version", version, "--seed", seed, "-j1"]
             words += ["--records", "log", "--args", f"log: {log}"]
-            self.waggle(4, "test", *words, *LOGGER)  # it has no sink
+            commands.waggle("test", *words, *LOGGER, code=4)  # it has no sink
             LOGS[version, seed] = log.read_text()
         return [json.loads(line) for line in LOGS[version, seed].splitlines()]
 
+    @pytest.mark.slow
     def test_the_newest_version_has_everything_that_is_not_listed(self):
         patterns = exceptions()
         for seed in range(1, 6 if cases.CAMPAIGN else 2):
@@ -155,19 +159,19 @@ class Protocol(Bench):
         self.assertEqual({r["timestamp"] >= 1704067200000 for r in jobs}, {False, True})
 
 
-class Findings(Bench):
+class Findings(unittest.TestCase):
     ARGS = ("--args", "{ log: /dev/null, encoding: ascii }")
 
     @pytest.mark.slow
     def test_a_finding_keeps_only_the_history_that_it_needs(self):
         words = ["--only", "every-element", "--zeebe-version", "8.8", "--out", "out", "--args"]
         words += ["{ log: /dev/null, encoding: ascii, types: [INCIDENT, JOB] }"]
-        (mark,) = self.json(1, "test", *words, *LOGGER)["situations"]
+        (mark,) = commands.report("test", *words, *LOGGER, code=1)["situations"]
         self.assertEqual(mark["inputs"], "no fault; the process `events`")
 
     @pytest.mark.slow
     def test_the_fuzzer_finds_an_error_message_that_is_not_ascii(self):
         for seed in (1, 2, 3) if cases.CAMPAIGN else (1,):
             words = ["--records", "log", "--seed", seed, "--runs", 100, "--shrink", "off"]
-            found = self.json(1, "fuzz", *words, *self.ARGS, *LOGGER)
+            found = commands.report("fuzz", *words, *self.ARGS, *LOGGER, code=1)
             self.assertIn("UnicodeEncodeError", json.dumps(found))

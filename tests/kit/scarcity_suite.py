@@ -1,10 +1,13 @@
 """What an exporter leaks at the errors of its sink, and what it does without memory."""
 
 import shlex
+import unittest
+from pathlib import Path
 
+import commands
 import pytest
 import python_targets
-from bench import VERDICT_ONLY, Bench, built
+from bench import VERDICT_ONLY, built, need_leak_sanitizer
 from guided_suite import JOB, NATIVE, Guided, instrumented
 
 pytestmark = pytest.mark.slow
@@ -16,7 +19,7 @@ def errors(times):
     return [{"at": "1500ms", "fault": "service.error", "times": times, "for": "90s"}]
 
 
-class Pools(Bench):
+class Pools(unittest.TestCase):
     def target(self, defect, sink=(), **keys):
         keys |= {
             "services": [{"id": "events", "type": "topic"}],
@@ -25,24 +28,24 @@ class Pools(Bench):
         }
         args = {"defect": defect, "url": "${sink.url}"}
         sink = {"service": "events"} | dict(sink)
-        return python_targets.write(self.folder, "pooling_program.py", args, sink, **keys)
+        return python_targets.write(Path.cwd(), "pooling_program.py", args, sink, **keys)
 
     def run_of(self, code, defect, times, sink=()):
         target = self.target(defect, sink, faults=errors(times), verify="brief")
-        (run,) = self.json(code, "run", target, "--seed", 1, "--shrink", "off")["runs"]
-        return run
+        return commands.run_result(target, "--shrink", "off", code=code)
 
     def card(self, code, defect, *words):
         words = ("test", self.target(defect), *VERDICT_ONLY, *words)
-        return " ".join(self.waggle(code, *words).stdout.split())
+        return " ".join(commands.waggle(*words, code=code).stdout.split())
 
-    def test_the_card_finds_a_connection_that_each_error_leaks(self):
-        said = self.card(1, "connection", "--only", "sink-down-for-long")
+    def test_a_connection_that_each_error_leaks_is_found(self):
+        target = self.target("connection", faults=errors(72), verify="brief")
+        said = commands.said("run", target, "--seed", 1, code=1)
         self.assertIn("leaks a descriptor `socket:[N]` at errors", said)
         self.assertIn("`sink.poolSize` allows a pool of 50", said)
 
     def test_a_pool_of_fifty_may_fill_with_the_errors(self):
-        self.card(0, "none", "--only", "sink-down-for-long", "--require-complete")
+        self.run_of(0, "none", 72)
 
     def test_a_larger_pool_passes_if_its_size_is_given(self):
         self.run_of(0, "large", 72, sink={"poolSize": 100})
@@ -52,7 +55,7 @@ class Pools(Bench):
         (violation,) = run["violations"]
         self.assertEqual(violation["reason"], "leak-at-errors")
         self.assertIn("leaks a thread", violation["message"])
-        (replayed,) = self.json(1, *shlex.split(run["replay"])[1:])["runs"]
+        (replayed,) = commands.report(*shlex.split(run["replay"])[1:], code=1)["runs"]
         self.assertEqual(replayed["violations"][0]["message"], violation["message"])
 
     def test_the_stall_of_an_empty_pool_names_the_leak(self):
@@ -71,25 +74,24 @@ class Pools(Bench):
 
 class Allocations(Guided):
     def replay(self, code, bug, steps):
-        (self.folder / "a.life").write_text("waggle-life 1\n" + steps)
+        Path("a.life").write_text("waggle-life 1\n" + steps)
         plugin = built(NATIVE / SOURCE, "-w", f"-DBUG={bug}")
-        return self.json(code, "fuzz", plugin, "--replay", "a.life", "--leaks=ignore")
+        return commands.report("fuzz", plugin, "--replay", "a.life", "--leaks=ignore", code=code)
 
     def test_a_search_finds_an_unchecked_allocation_and_shrinks_it(self):
         plugin = instrumented(SOURCE, "unchecked")
         result = self.fuzz(1, 300, plugin, shrink="1m")
         self.expect_line(result, SOURCE, "unchecked", "null")
-        steps = (self.folder / "out/finding.life").read_text().splitlines()[1:]
+        steps = Path("out/finding.life").read_text().splitlines()[1:]
         self.assertRegex(steps[0], r"^fail memory \d+ 1$")
         self.assertLessEqual(len(steps), 3)
 
-    def test_an_error_and_a_deliberate_abort_pass(self):
-        for bug in ("none", "aborts"):
-            result = self.fuzz(0, 300, instrumented(SOURCE, bug))
-            self.assertGreater(result["libfuzzer_runs"], 270)
+    def test_a_search_accepts_a_deliberate_abort(self):
+        result = self.fuzz(0, 300, instrumented(SOURCE, "aborts"))
+        self.assertGreater(result["libfuzzer_runs"], 270)
 
     def test_a_leak_after_a_failed_allocation_is_found(self):
-        self.need_leak_sanitizer()
+        need_leak_sanitizer()
         result = self.fuzz(1, 300, instrumented(SOURCE, "forgets_batch"))
         self.assertIn("memory leak", result["finding"]["evidence"]["error"])
 

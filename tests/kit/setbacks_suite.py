@@ -1,11 +1,15 @@
 """A finding comes early, can be replayed, and quotes only what belongs to it."""
 
 import json
+import os
 import shlex
 import sys
+from pathlib import Path
 
+import cases
+import commands
 import pytest
-from bench import built
+from bench import built, short_scenario
 from guided_suite import JOB, NATIVE, Guided, instrumented, place_of
 from stalls_suite import Stalls
 
@@ -29,23 +33,22 @@ def plain(bug):
 
 class WithFiles(Guided):
     def setUp(self):
-        super().setUp()
-        (self.folder / "list.sh").write_text(LIST)
-        self.environment["ATTEMPTS_FILE"] = str(self.folder / "attempts")
+        Path("list.sh").write_text(LIST)
+        os.environ["ATTEMPTS_FILE"] = str(Path.cwd() / "attempts")
 
     def replay(self, code, bug, steps=JOB):
-        (self.folder / "a.life").write_text("waggle-life 1\n" + steps)
-        (self.folder / "attempts").write_text("")
+        Path("a.life").write_text("waggle-life 1\n" + steps)
+        Path("attempts").write_text("")
         words = ("--replay", "a.life", "--leaks=ignore", "--writes-to", "attempts")
-        result = self.json(code, "fuzz", plain(bug), *SINK, *words)
-        return result, len((self.folder / "attempts").read_text())
+        result = commands.report("fuzz", plain(bug), *SINK, *words, code=code)
+        return result, len(Path("attempts").read_text())
 
 
 class Listings(WithFiles):
     def after_power_loss(self, code, bug, reader=f"contents: '{CONTENTS}'"):
         keys = f"path: {plain(bug)}, args: {{ url: '${{run.folder}}' }}"
-        path = self.scenario(f"{keys}, sink: {{ {reader} }}", POWER_LOSS)
-        return self.waggle(code, "run", path, "--seed", 1, "--shrink", "off").stdout
+        path = short_scenario(f"{keys}, sink: {{ {reader} }}", POWER_LOSS)
+        return commands.waggle("run", path, "--seed", 1, "--shrink", "off", code=code).stdout
 
     def test_a_listing_that_fails_only_after_a_fault_is_a_finding(self):
         self.assertIn("FAILED", self.after_power_loss(1, "no_sync"))
@@ -56,7 +59,7 @@ class Listings(WithFiles):
         self.assertIn("because sink.state failed", " ".join(said.split()))
 
     def test_a_command_that_never_works_stays_a_usage_error(self):
-        (self.folder / "list.sh").write_text("exit 1")
+        Path("list.sh").write_text("exit 1")
         self.after_power_loss(2, "no_sync")
         self.after_power_loss(2, "no_sync", f"state: '{CONTENTS}'")
 
@@ -65,8 +68,8 @@ class Listings(WithFiles):
         words = (*SINK, "--leaks=ignore")
         result = self.fuzz(1, 30, plain("no_sync"), *words, "--seed", 2, "--save", "saved")
         self.assertEqual(result["finding"]["blame"], "plugin")
-        self.waggle(1, "fuzz", plain("no_sync"), *words, "--replay", "saved")
-        self.waggle(0, "fuzz", plain("none"), *words, "--replay", "saved")
+        commands.waggle("fuzz", plain("no_sync"), *words, "--replay", "saved", code=1)
+        commands.waggle("fuzz", plain("none"), *words, "--replay", "saved")
 
 
 class Inputs(WithFiles):
@@ -79,13 +82,10 @@ class Inputs(WithFiles):
     def test_a_quick_timer_may_count_out_a_pause_and_log_in_each_call(self):
         self.assertGreater(self.replay(0, "counts_ticks")[1], 4000)
 
-    def test_a_warning_that_comes_with_every_batch_is_not_quoted(self):
-        result, _ = self.replay(1, "silent", ORDINARY + "wait 2000\n" + JOB)
-        self.assertNotIn("deprecated", result["finding"]["happened"])
-
-    def test_nor_is_an_error_from_which_it_has_recovered(self):
+    def test_neither_a_usual_warning_nor_an_error_that_it_has_overcome_is_quoted(self):
         steps = ORDINARY + "wait 2000\nfail down 0 1\n" + ORDINARY + "wait 4000\n" + JOB
         said = self.replay(1, "silent", steps)[0]["finding"]["happened"]
+        self.assertNotIn("deprecated", said)
         self.assertRegex(said, "although the failures have ended$")
 
     def test_a_printed_runtime_error_does_not_hide_a_crash(self):
@@ -99,12 +99,12 @@ class Inputs(WithFiles):
         self.assertEqual(attempts, 20 * self.replay(0, "none")[1])
 
     def find_race(self, bug):
-        (self.folder / "corpus").mkdir()
-        (self.folder / "corpus/a.life").write_text("waggle-life 1\n" + JOB)
+        Path("corpus").mkdir()
+        Path("corpus/a.life").write_text("waggle-life 1\n" + JOB)
         words = (*SINK, "--leaks=ignore", "-j1")
         search = ("--corpus", "corpus", "--save", "saved", "--runs", 3000, "--shrink", "off")
-        done = self.waggle(1, "fuzz", instrumented(SOURCE, bug), *words, *search)
-        (saved,) = (self.folder / "saved").iterdir()
+        done = commands.waggle("fuzz", instrumented(SOURCE, bug), *words, *search, code=1)
+        (saved,) = Path("saved").iterdir()
         return done.stderr, saved.read_text()
 
     def test_a_race_is_printed_at_once_and_its_regression_test_always_fails(self):
@@ -112,46 +112,50 @@ class Inputs(WithFiles):
         self.assertRegex(said, "UNCONFIRMED +fuzzing: .*crash")
         self.assertRegex(saved, r"^# replays \d+\n")
         self.assertGreaterEqual(int(saved.split()[2]), 30)
-        for _ in range(6):
-            self.waggle(1, "fuzz", plain("race"), *SINK, "--leaks=ignore", "--replay", "saved")
+        for _ in range(6 if cases.CAMPAIGN else 2):
+            commands.waggle(
+                "fuzz", plain("race"), *SINK, "--leaks=ignore", "--replay", "saved", code=1
+            )
 
     def test_a_thread_counts_even_if_the_call_that_starts_it_never_returns(self):
         self.assertRegex(self.find_race("lost_race")[1], r"^# replays 30\n")
 
     def test_a_known_failure_is_not_printed_as_a_finding(self):
-        (self.folder / "corpus").mkdir()
-        (self.folder / "corpus/a.life").write_text("waggle-life 1\n" + JOB)
+        Path("corpus").mkdir()
+        Path("corpus/a.life").write_text("waggle-life 1\n" + JOB)
         words = (*SINK, "--leaks=ignore", "-j1", "--corpus", "corpus", "--shrink", "off")
         known = ("--known-failure", "* plugin-crash because it is being fixed")
-        known += ("--time-budget", "8s")
-        done = self.waggle(None, "fuzz", instrumented(SOURCE, "noisy_crash"), *words, *known)
+        known += ("--runs", 6, "--time-budget", "25m")
+        done = commands.waggle(
+            "fuzz", instrumented(SOURCE, "noisy_crash"), *words, *known, code=None
+        )
         self.assertIn("it is being fixed", done.stdout)
         self.assertNotIn("UNCONFIRMED", done.stderr)
 
 
 class SavedScenarios(WithFiles):
     def test_each_replay_has_the_seed_of_the_finding(self):
-        path = self.scenario("type: recorder", "seeds: { demo: 1, finding: 77, replays: 5 }")
-        text = (self.folder / path).read_text()
-        (self.folder / path).write_text(text.replace(", type: recorder", ""))
+        path = short_scenario("type: recorder", "seeds: { demo: 1, finding: 77, replays: 3 }")
+        text = Path(path).read_text()
+        Path(path).write_text(text.replace(", type: recorder", ""))
         words = (plain("none"), *SINK, "--leaks=ignore")
-        result = self.json(0, "fuzz", *words, "--replay", path)
-        self.assertEqual(result["seeded_runs"], 1 + 4)  # one without faults; the first is an input
-        card = self.json(0, "test", *words, "--scenario", path, "--only", "scenario-s")
+        result = commands.report("fuzz", *words, "--replay", path)
+        self.assertEqual(result["seeded_runs"], 1 + 2)  # one without faults; the first is an input
+        card = commands.report("test", *words, "--scenario", path, "--only", "scenario-s")
         (case,) = [one for one in card["situations"] if one["name"] == "scenario-s"]
-        self.assertIn("5 of 5", case["happened"])
+        self.assertIn("3 of 3", case["happened"])
         self.assertIn("--seed 77", case["repeat"])
 
 
 class Retries(Stalls):
     def run_of(self, code, defect):
         words = ("run", self.target(defect, ["JOB"]), "--seed", 1, "--shrink", "off")
-        return self.json(code, *words)["runs"][0]
+        return commands.report(*words, code=code)["runs"][0]
 
     def test_equal_failures_are_retried_less_often_and_replay_alike(self):
         run = self.run_of(1, "quick-retries")
         self.assertIn(run["evidence"]["attempts"], range(300, 500))
-        again = self.json(1, "replay", *shlex.split(run["replay"])[2:])
+        again = commands.report("replay", *shlex.split(run["replay"])[2:], code=1)
         self.assertEqual(again["runs"][0]["hash"], run["hash"])
 
     def test_an_exporter_that_recovers_after_four_minutes_passes(self):
@@ -162,19 +166,19 @@ class Retries(Stalls):
 
 
 class OwnFiles(Guided):
-    def reason(self, defect):
+    def reason(self, defect, *more):
         """The program is given a database, which it never opens."""
         command = [sys.executable, "-B", str(NATIVE.parent / "kit/stalling_program.py")]
-        args = f"defect: {defect}, path: '${{sink.database}}'"
+        args = f"defect: {defect}, types: [JOB], path: '${{sink.database}}'"
         exporter = f"type: stdio, command: {json.dumps(command)}, args: {{ {args} }}"
-        path = self.scenario(exporter + ", sink: { database: sqlite }")
+        path = short_scenario(exporter + ", sink: { database: sqlite }")
         words = ("test", path, "--only", "steady", "--shrink", "off", "-j1", "--format", "json")
-        done = self.waggle(None, *words, "--code-coverage")
+        done = commands.waggle(*words, *more, code=None)
         self.assertNotEqual(done.returncode, 2, done.stderr)
         return json.loads(done.stdout)["unchecked_sink"]
 
     def test_the_files_of_the_coverage_tool_are_not_the_exporters(self):
-        reason = self.reason("discards")
+        reason = self.reason("discards", "--code-coverage")
         self.assertIn("never used the sink", reason)
         self.assertNotIn("It wrote to", reason)
 

@@ -4,14 +4,14 @@ defect  never-written, letter-error-ignored, keyed-by-entity, payload-cut; or wa
         with which a failed batch is tried again only after it has grown
 """
 
-import json
+import os
 import sqlite3
 import sys
 from contextlib import closing
-from pathlib import Path
 
-sys.path.insert(0, str(Path(__file__).parent / "sixth_set"))
+sys.path.insert(0, f"{os.path.dirname(__file__)}/sixth_set")
 from batch_host import serve  # type: ignore
+from host import dumps
 
 LONGEST = 4000
 SCHEMA = """PRAGMA synchronous = EXTRA; BEGIN IMMEDIATE;
@@ -22,7 +22,7 @@ CREATE TABLE IF NOT EXISTS aside (id TEXT PRIMARY KEY, part INT, pos INT, payloa
 def letter_of(event, defect):
     place = [event["partitionId"], event["position"]]
     name = event["key"] if defect == "keyed-by-entity" else "{}-{}".format(*place)
-    return [name, *place, json.dumps(event)[: LONGEST if defect == "payload-cut" else None]]
+    return [name, *place, dumps(event)[: LONGEST if defect == "payload-cut" else None]]
 
 
 def store(args, events, now):

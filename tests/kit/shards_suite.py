@@ -1,14 +1,17 @@
 """`waggle test --shard` and `waggle merge` give the card that one command gives."""
 
 import json
+import os
 import re
 import shutil
 import sys
+import unittest
 from pathlib import Path
 from typing import Any
 
+import commands
 import pytest
-from bench import BUGGY, Bench, buggy, built
+from bench import BUGGY, buggy, built, short_scenario
 
 # isort: split
 import python_packages  # type: ignore
@@ -36,15 +39,17 @@ for call in map(json.loads, sys.stdin):
 """
 
 
-class Shards(Bench):
+class Shards(unittest.TestCase):
     def shard(self, part: str, *words: str | Path, out: str = "") -> int:
         options = ["--shard", part, "--out", out or f"shards/{part[0]}"]
-        return int(self.waggle(None, "test", *options, *words).returncode)
+        return int(commands.waggle("test", *options, *words, code=None).returncode)
 
     def outputs(self, code: int, command: str, *words: str | Path) -> dict[str, Any]:
-        card = self.folder / "card"
+        card = Path.cwd() / "card"
         shutil.rmtree(card, ignore_errors=True)
-        found = {"json": self.json(code, command, "--out", "card", "--junit", "j.xml", *words)}
+        found = {
+            "json": commands.report(command, "--out", "card", "--junit", "j.xml", *words, code=code)
+        }
         self.assertGreater(found["json"].pop("work")["total"]["runs"], 0)  # shards repeat some
         for name in ("card.html", "card-summary.txt", "../j.xml"):
             found[name] = re.sub(r' time="[\d.]+"', "", (card / name).read_text())
@@ -61,10 +66,10 @@ class Shards(Bench):
         return merged["json"]
 
     def stored(self, number: int) -> Any:
-        return json.loads((self.folder / f"shards/{number}/card-shard.json").read_text())
+        return json.loads(Path(f"shards/{number}/card-shard.json").read_text())
 
     def rejects(self, message: str, *words: str) -> None:
-        self.assertRegex(self.waggle(2, "merge", *words).stderr, message)
+        self.assertRegex(commands.waggle("merge", *words, code=2).stderr, message)
 
     @pytest.mark.slow
     @pytest.mark.costly
@@ -85,13 +90,13 @@ class Shards(Bench):
         card = self.merged(1, 2, *buggy("put_unchecked"), "--quick", "--only", only, *NO_LEAK_CHECK)
         self.assertTrue(self.stored(1)["unshrunk"] and self.stored(2)["unshrunk"])
         self.assertLess(card["findings"], card["failed"])
-        shutil.rmtree(self.folder / "shards")
-        page = (self.folder / "card/card.html").read_text()
+        shutil.rmtree(Path.cwd() / "shards")
+        page = Path("card/card.html").read_text()
         self.assertEqual(page.count('<div class="chart" data-seconds'), card["findings"])
         self.assertEqual(page.count("<summary>Its scenario"), card["findings"])
         for case in card["situations"]:
             if case["verdict"] == "failed":
-                self.assertIn(case["invariant"], self.shell(1, case["repeat"]).stdout)
+                self.assertIn(case["invariant"], commands.shell(case["repeat"], code=1).stdout)
 
     @pytest.mark.slow
     def test_known_failures_are_reviewed_over_all_shards(self) -> None:
@@ -109,29 +114,30 @@ class Shards(Bench):
 
     @pytest.mark.slow
     def test_scenarios_of_the_user_are_divided(self) -> None:
-        text = (self.folder / self.scenario("args: {}")).read_text()
-        (self.folder / "t.yaml").write_text(text.replace("name: s", "name: t"))
+        text = Path(short_scenario("args: {}")).read_text()
+        Path("t.yaml").write_text(text.replace("name: s", "name: t"))
         scenarios = ("--scenario", "s.yaml", "--scenario", "t.yaml")
         self.merged(0, 2, *buggy("none"), *scenarios, *NO_LEAK_CHECK)
         self.assertEqual([one["name"] for one in self.stored(2)["cases"]], ["steady", "scenario-t"])
 
+    @pytest.mark.slow
     def test_a_failure_of_steady_in_one_shard_fails_the_card(self) -> None:
         for part, mode in (("1/2", "none"), ("2/2", "last_words")):
-            self.environment["BUG"] = mode
+            os.environ["BUG"] = mode
             self.shard(part, built(BUGGY), "--args", "bug: '${env.BUG}'", "--only", "steady")
-        self.assertEqual(self.json(1, "merge", "shards")["failed"], 1)
+        self.assertEqual(commands.report("merge", "shards", code=1)["failed"], 1)
 
     @pytest.mark.slow
     def test_a_program_with_a_relative_path_is_merged(self) -> None:
-        (self.folder / "mine.py").write_text(CATCHING)
+        Path("mine.py").write_text(CATCHING)
         options = ("--only", "huge-record", "--no-code-coverage")
         self.assertEqual(self.merged(4, 2, *options, "--", sys.executable, "mine.py")["failed"], 0)
 
     @pytest.mark.slow
     @pytest.mark.costly
     def test_code_coverage_is_added_up(self) -> None:
-        (self.folder / "mine.py").write_text(CATCHING)
-        self.environment["PYTHONPATH"] = str(python_packages.install("coverage"))
+        Path("mine.py").write_text(CATCHING)
+        os.environ["PYTHONPATH"] = str(python_packages.install("coverage"))
         options = ("--only", "two-partitions,huge-record", "--require-handlers")
         card = self.merged(4, 3, *options, "--", sys.executable, "mine.py")  # it has no sink
         self.assertEqual(len(card["code_coverage"]["handlers"]), 2)
@@ -157,7 +163,7 @@ class Shards(Bench):
         self.shard("2/2", *words, "-j", "1")
         self.rejects("neither empty nor a merged card", "shards", "--out", "shards/1")
         for _ in range(2):
-            self.waggle(0, "merge", "shards", "--out", "shards/merged")
+            commands.waggle("merge", "shards", "--out", "shards/merged")
         self.assertEqual(self.shard("3/2", *words), 2)
 
     def test_an_unfinished_or_damaged_shard_is_rejected(self) -> None:
@@ -169,5 +175,5 @@ class Shards(Bench):
             ("`settings` is damaged", {"settings": 1}),
             ("does not have the schema", {"shard": [2, 1]}),
         ):
-            (self.folder / "shards/1/card-shard.json").write_text(json.dumps(good | change))
+            Path("shards/1/card-shard.json").write_text(json.dumps(good | change))
             self.rejects(f"shards/1/card-shard.json: .*{message}", "shards")

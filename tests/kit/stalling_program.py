@@ -3,7 +3,7 @@
 import json
 import queue
 import threading
-import urllib.request
+lazy import urllib.request
 
 from host import SECOND, serve
 

@@ -2,13 +2,17 @@
 
 import html
 import json
+import os
 import re
 import shlex
+import unittest
+from pathlib import Path
 from xml.etree import ElementTree
 
+import commands
 import pytest
 import python_targets
-from bench import Bench, buggy
+from bench import buggy
 
 PROGRAM = python_targets.HERE / "stalling_program.py"
 PASSWORD = "hunter22"
@@ -20,9 +24,9 @@ def place_of(code):
     return f"{PROGRAM.name}:{number}"
 
 
-class Stalls(Bench):
+class Stalls(unittest.TestCase):
     def target(self, defect, types=None, **keys):
-        self.environment["WAGGLE_VERBOSE"] = "0"
+        os.environ["WAGGLE_VERBOSE"] = "0"
         args = {"defect": defect, "url": "${sink.url}", "password": PASSWORD}
         args |= {"types": types} if types else {}
         keys |= {
@@ -31,14 +35,13 @@ class Stalls(Bench):
             "workload": [{"process": "one-task", "rate": "1/s", "until": "5s"}],
             "verify": "brief",
         }
-        return python_targets.write(self.folder, PROGRAM.name, args, {"service": "events"}, **keys)
+        return python_targets.write(Path.cwd(), PROGRAM.name, args, {"service": "events"}, **keys)
 
 
 class Scenarios(Stalls):
     def run_of(self, code, defect, **keys):
         target = self.target(defect, **keys)
-        (run,) = self.json(code, "run", target, "--seed", "1", "--shrink", "off")["runs"]
-        return run
+        return commands.run_result(target, "--shrink", "off", code=code)
 
     @pytest.mark.slow
     def test_a_correct_exporter_has_no_evidence(self):
@@ -55,7 +58,7 @@ class Scenarios(Stalls):
     def test_a_loop_that_never_ends(self):
         """Waggle asks for the stack only if the limit exceeds 10 s."""
         options = ["--seed", "1", "--shrink", "off", "--run-timeout", "11s"]
-        (run,) = self.json(1, "run", self.target("spins"), *options)["runs"]
+        (run,) = commands.report("run", self.target("spins"), *options, code=1)["runs"]
         self.assertIn(f"export({place_of('self.spin()')})", run["violations"][0]["message"])
 
     @pytest.mark.slow
@@ -70,7 +73,7 @@ class Scenarios(Stalls):
         run = self.run_of(1, "thread-waits")
         where = f"at confirm({place_of('lock.acquire')})"
         self.assertEqual(run["evidence"]["thread"], where)
-        replay = self.waggle(1, *shlex.split(run["replay"])[1:])
+        replay = commands.waggle(*shlex.split(run["replay"])[1:], code=1)
         self.assertRegex(replay.stdout, f"waiting +{re.escape(where)}")
 
     def test_slow_calls_between_the_retries_do_not_shift_the_blame(self):
@@ -88,12 +91,12 @@ class Scenarios(Stalls):
 class Cards(Stalls):
     def failures(self, names, *target):
         options = ["--only", names, "--shrink", "10m", "--out", "out", "--junit", "j.xml", "-j1"]
-        card = self.json(1, "test", *target, *options)
+        card = commands.report("test", *target, *options, code=1)
         return [one for one in card["situations"] if one["verdict"] == "failed"]
 
     @pytest.mark.slow
     def test_a_failure_in_c_names_the_field(self):
-        (case,) = self.failures("odd-texts", *buggy("nul"))
+        (case,) = self.failures("odd-texts", *buggy("nul"), "--leaks", "ignore")
         self.assertIn("\\u0000", case["evidence"]["value"])
         self.assertTrue(case["evidence"]["passes_without_value"])
 
@@ -102,10 +105,10 @@ class Cards(Stalls):
     def test_every_output_has_the_error_the_line_and_the_field_but_no_secret(self):
         (case,) = self.failures("odd-texts", self.target("nul", ["JOB"]))
         self.assertIn("odd-texts-shrunk.yaml", case["repeat"])
-        summary = (self.folder / "out/card-summary.txt").read_text()
+        summary = Path("out/card-summary.txt").read_text()
         self.assertEqual(re.findall(r"^  (\w+)", summary, re.M)[:2], ["at", "record"])
-        page = html.unescape(re.sub("<.*?>", "", (self.folder / "out/card.html").read_text()))
-        junit = ElementTree.parse(self.folder / "j.xml").find(".//failure").text
+        page = html.unescape(re.sub("<.*?>", "", Path("out/card.html").read_text()))
+        junit = ElementTree.parse("j.xml").find(".//failure").text
         for output in summary, page, junit, json.dumps(case["evidence"]):
             for fact in "cannot store it with ********", place_of("cannot store"), "errorMessage":
                 self.assertIn(fact, output)

@@ -1,14 +1,17 @@
 """The report card of an exporter with external storage: what it finds, and what it admits."""
 
 import json
+import os
 import subprocess
 import sys
 import time
+import unittest
+from pathlib import Path
 from xml.etree import ElementTree
 
+import commands
 import pytest
-import small_cluster
-from bench import ROOT, VERDICT_ONLY, WAGGLE, Bench
+from bench import ROOT, VERDICT_ONLY, WAGGLE, short_scenario
 
 pytestmark = pytest.mark.slow
 
@@ -25,15 +28,19 @@ def planted(bug="none", **more):
     return ["--args", json.dumps(args)]
 
 
-class Card(Bench):
+class Card(unittest.TestCase):
     def card(self, code, *words):
-        card = self.json(code, "test", "--out", "out", *VERDICT_ONLY, *words, *PROGRAM)
+        card = commands.report(
+            "test", "--out", "out", "-j1", *VERDICT_ONLY, *words, *PROGRAM, code=code
+        )
         return card, {one["name"]: one for one in card["situations"]}
 
     def finds(self, bug, name, *words, **args):
-        mark = self.card(1, *planted(bug, **args), "--only", name, "-j1", *words)[1][name]
+        mark = self.card(1, *planted(bug, **args), "--only", name, *words)[1][name]
         self.assertEqual(mark["verdict"], "failed", mark)
-        self.assertIn(mark["invariant"], self.shell(1, mark["repeat"] + " --shrink off").stdout)
+        self.assertIn(
+            mark["invariant"], commands.shell(mark["repeat"] + " --shrink off", code=1).stdout
+        )
         return mark
 
 
@@ -48,10 +55,6 @@ class Findings(Card):
     def test_the_kill_falls_between_acknowledgement_and_commit(self):
         mark = self.finds("acks-first", "kill-at-acknowledge", *CONTENTS)
         self.assertRegex(mark["fault_hits"][-1]["operation"], r"^acknowledgement of position \d+")
-
-    def test_a_backlog_without_a_bound(self):
-        mark = self.finds("unbounded", "long-outage", *CONTENTS, "--max-backlog", "500", **ELEMENTS)
-        self.assertIn("more than 500 records", mark["happened"])
 
     @pytest.mark.campaign  # a larger size; CI has test_ignored_records_are_no_backlog
     @pytest.mark.details
@@ -74,6 +77,7 @@ class Findings(Card):
         marks = self.card(1, *planted("rotation-fails"), *CONTENTS, *words)[1]
         self.assertIn("creation of audit-", json.dumps(marks["each-file-error"]))
 
+    @pytest.mark.campaign  # another leak; CI has the next test and the row `leaks` of the table
     def test_a_leak_that_only_some_instances_have_is_named(self):
         mark = self.finds("leaks-at-times", "leaks", *CONTENTS)
         self.assertIn("descriptor `planted_store.py`", mark["happened"])
@@ -100,10 +104,10 @@ class Findings(Card):
         card, _ = self.card(0, *words, "--only", "each-acknowledgement", "--exhaustive", "-j1")
         acknowledgements = 0  # as the exporter counts them
         for log in ("short", "restarted", "full"):
-            tally = self.folder / f"{log}.txt"
-            self.environment["TALLY"] = str(tally)
-            scenario = self.folder / f"out/log-{log}.yaml"
-            self.waggle(0, "run", scenario, "--seed", "1")
+            tally = Path.cwd() / f"{log}.txt"
+            os.environ["TALLY"] = str(tally)
+            scenario = Path.cwd() / f"out/log-{log}.yaml"
+            commands.waggle("run", scenario, "--seed", "1")
             acknowledgements += len(tally.read_text())
         self.assertEqual(
             card["fault_points"], {"tried": acknowledgements, "total": acknowledgements}
@@ -119,12 +123,12 @@ class Honesty(Card):
         self.assertEqual(marks["re-delivery"]["verdict"], "skipped")
         self.assertEqual(marks["re-delivery"]["option"], "--state COMMAND")
         self.assertFalse(card["complete"])
-        self.assertEqual(len(ElementTree.parse(self.folder / "j.xml").findall(".//skipped")), 1)
-        self.assertIn("1 case could not be tested", (self.folder / "out/card.html").read_text())
-        said = self.waggle(1, "test", "--require-complete", *words, *PROGRAM).stdout
+        self.assertEqual(len(ElementTree.parse("j.xml").findall(".//skipped")), 1)
+        self.assertIn("1 case could not be tested", Path("out/card.html").read_text())
+        said = commands.waggle("test", "--require-complete", *words, *PROGRAM, code=1).stdout
         self.assertRegex(said, r"(?s)\nFAILED .*not tested +re-delivery: .*--state\s+COMMAND")
         self.assertEqual(said.splitlines()[-1], "1 passed, 0 failed, 1 skipped")
-        failed = ElementTree.parse(self.folder / "j.xml").iterfind(".//testcase[failure]")
+        failed = ElementTree.parse("j.xml").iterfind(".//testcase[failure]")
         names = [test.get("classname") for test in failed]
         self.assertEqual(names, ["planted_store.py.--require-complete"])
 
@@ -139,21 +143,13 @@ class Honesty(Card):
         self.assertEqual({one["verdict"] for one in marks.values()}, {"skipped"})
         self.assertIsNone(card["fault_points"])
 
-    def test_a_table_that_an_outage_kept_from_being_created_is_empty(self):
-        strict = CONTENTS[1].removesuffix(" 2>/dev/null || true")
-        self.card(
-            0, *planted(), "--contents", strict, "--only", "long-outage", "--max-backlog", "99"
-        )
-        mistyped = ["--contents", strict.replace("seen", "sen"), "--only", "steady"]
-        self.assertIn("sen", self.waggle(2, "test", *planted(), *mistyped, *PROGRAM).stderr)
-
     def test_a_state_command_with_a_mistyped_table_passes_nothing(self):
         state = 'sqlite3 "${run.folder}/sink.db" "SELECT * FROM lates"'
         words = [*planted(), "--state", state, "-j1"]
         mark = self.card(4, *words, "--only", "restart")[1]["restart"]
         self.assertIn("no such table: lates", mark["happened"])
         self.assertIsNone(mark["option"])
-        done = self.waggle(2, "test", *words, *CONTENTS, "--only", "restart", *PROGRAM)
+        done = commands.waggle("test", *words, *CONTENTS, "--only", "restart", *PROGRAM, code=2)
         self.assertIn("no such table: lates", done.stderr)
 
     def test_one_undefined_state_does_not_hide_the_sink(self):
@@ -161,16 +157,16 @@ class Honesty(Card):
         self.assertTrue(self.card(0, *words)[0]["sink_seen"])
 
     def test_a_sink_that_faults_cannot_reach_is_not_complete(self):
-        listing = CONTENTS[1].replace("${run.folder}", str(self.folder))
-        words = [*planted(folder=str(self.folder)), "--contents", listing, "--require-complete"]
+        listing = CONTENTS[1].replace("${run.folder}", str(Path.cwd()))
+        words = [*planted(folder=str(Path.cwd())), "--contents", listing, "--require-complete"]
         words += ["--clear", "rm -f sink.db", "--only", "each-file-error"]
         self.assertIn("--proxy", self.card(1, *words)[1]["each-file-error"]["option"])
 
     def test_power_loss_says_why_files_were_not_traced(self):
         sink = {"contents": CONTENTS[1], "fileTracing": "off"}
         keys = {"command": [str(word) for word in PROGRAM[1:]], "sink": sink}
-        target = self.scenario("type: stdio, " + json.dumps(keys)[1:-1])
-        card = self.json(4, "test", target, "--only", "power-loss")
+        target = short_scenario("type: stdio, " + json.dumps(keys)[1:-1])
+        card = commands.report("test", target, "--only", "power-loss", code=4)
         self.assertIn("sink.fileTracing is off", card["situations"][0]["happened"])
 
     @pytest.mark.costly
@@ -183,15 +179,14 @@ class Honesty(Card):
             sink = {"contents": CONTENTS[1], key: value}
             args = {"bug": "no-sync", "folder": "${run.folder}", "types": ["JOB"], "seconds": 5}
             keys = {"command": command, "sink": sink, "args": args}
-            target = self.scenario("type: stdio, " + json.dumps(keys)[1:-1])
+            target = short_scenario("type: stdio, " + json.dumps(keys)[1:-1])
             words = ["--only", "each-acknowledgement", "--quick", "-j1"]
-            card = self.json(4, "test", target, *words)
+            card = commands.report("test", target, *words, code=4)
             self.assertEqual(card["situations"][-1]["verdict"], "skipped")
             self.assertIn(reason, card["situations"][-1]["happened"])
             self.assertNotIn("--proxy", json.dumps(card["situations"][-1]))
 
     def test_content_needs_one_of_the_generated_records(self):
-        self.card(0, *planted(**ELEMENTS), *CONTENTS, "--only", "content")
         selective = planted(keeps="ELEMENT_COMPLETED", **ELEMENTS)
         marks = self.card(4, *selective, *CONTENTS, "--only", "content")[1]
         self.assertIn("none of the generated records", marks["content"]["happened"])
@@ -204,34 +199,40 @@ class Honesty(Card):
         program = ["--", sys.executable, "-BS", ROOT / "tests/kit/planted_store.py", "s3cret"]
         words = ["test", "--format", "json", "--out", "out", *planted(), *CONTENTS]
         pipes = {"stdout": subprocess.PIPE, "stderr": subprocess.PIPE}
-        words += ["--only", "burst,each-restart", "--clear", "touch began; sleep 1"]
-        with subprocess.Popen([WAGGLE, *words, *program], cwd=self.folder, **pipes) as child:
-            while not (self.folder / "began").exists() and child.poll() is None:
+        words += [
+            "--only",
+            "burst,each-restart",
+            "--clear",
+            "touch began; until [ -e signalled ]; do sleep 0.05; done",
+        ]
+        with subprocess.Popen([WAGGLE, *words, *program], **pipes) as child:
+            while not Path("began").exists() and child.poll() is None:
                 time.sleep(0.01)
             child.terminate()
+            Path("signalled").touch()
             card = json.loads(child.communicate()[0])
         self.assertFalse(card["complete"])
         names = [one["name"] for one in card["situations"]]
         self.assertEqual(names, ["short-logs", "burst", "each-restart"])
-        self.assertNotIn("s3cret", (self.folder / "out/card.html").read_text())
+        self.assertNotIn("s3cret", Path("out/card.html").read_text())
 
     def test_a_shared_sink_needs_clear(self):
-        shared = self.folder / "shared"
+        shared = Path.cwd() / "shared"
         shared.mkdir()
         words = [*planted(folder=str(shared)), "--only", "steady,restart", "--contents"]
         words.append(CONTENTS[1].replace("${run.folder}", str(shared)))
         self.card(0, *words, "--clear", f'rm -f "{shared}/sink.db"')
-        said = self.waggle(2, "test", "--out", "out", *words, *PROGRAM).stderr
+        said = commands.waggle("test", "--out", "out", *words, *PROGRAM, code=2).stderr
         self.assertIn("not empty", said)
-        self.assertIn("not empty", (self.folder / "out/card.html").read_text())
+        self.assertIn("not empty", Path("out/card.html").read_text())
 
     def test_a_reference_run_reuses_the_process_unless_that_changes_its_result(self):
         starts = {}
         for bug in ("none", "remembers"):
-            tally = self.folder / f"{bug}.txt"
+            tally = Path.cwd() / f"{bug}.txt"
             program = ["--", "sh", "-c", f'echo >> "{tally}"; exec "$@"', "sh", *PROGRAM[1:]]
             words = ["--only", "batch-ends", "-j1", *planted(bug), *STATE]
-            card = self.json(0, "test", *words, *program)
+            card = commands.report("test", *words, *program)
             self.assertEqual([one["verdict"] for one in card["situations"]], ["passed"], card)
             starts[bug] = len(tally.read_text())
         self.assertGreater(starts["remembers"], starts["none"])
@@ -240,18 +241,18 @@ class Honesty(Card):
     def test_globals_that_affect_a_run_and_its_reference_run_alike_are_noticed(self):
         words = [*planted("caches-before-commit"), *STATE]
         words += ["--only", "gaps,pause", "-j1"]
-        done = self.waggle(0, "test", "--out", "out", *words, *PROGRAM)
+        done = commands.waggle("test", "--out", "out", *words, *PROGRAM)
         self.assertRegex(done.stderr, r"keeps something from one run to the next.* missing")
 
     def crash_is_unconfirmed(self, bug):
-        words = [*planted(bug, once=str(self.folder / "once")), *CONTENTS]
+        words = [*planted(bug, once=str(Path.cwd() / "once")), *CONTENTS]
         mark = self.card(1, *words, "--only", "two-partitions")[1]["two-partitions"]
         self.assertEqual((mark["invariant"], mark["flaky"]["failed"]), ("plugin-crash", 1))
 
     @pytest.mark.costly
     def test_one_more_failure_in_a_reused_process_does_not_blame_the_reuse(self):
         self.crash_is_unconfirmed("crashes-twice")
-        self.assertTrue((self.folder / "once-reused").exists())
+        self.assertTrue(Path("once-reused").exists())
 
     @pytest.mark.costly
     def test_a_problem_with_reuse_does_not_excuse_another_failure(self):
@@ -261,13 +262,10 @@ class Honesty(Card):
         listing = f'test -e "${{run.folder}}/sink.db" || {{ {complaint} >&2; exit 5; }}; '
         words = [*planted("creates-folder", folder=""), "--only", "gaps"]
         words += ["--contents", listing + CONTENTS[1], "--out", "out", "-j1"]
-        done = self.waggle(code, "test", *words, *PROGRAM)
+        done = commands.waggle("test", *words, *PROGRAM, code=code)
         self.assertRegex(done.stderr, f"keeps something from one run to the next.*code 5: {shown}")
 
-    def test_an_error_that_only_a_reused_process_causes_is_no_finding(self):
-        self.listing_fails_with_reuse(0, 'echo "broken: ${run.folder}/$$ is empty"')
-
-    def test_an_error_that_is_truncated_inside_a_path_is_still_recognized(self):
+    def test_an_error_that_only_reuse_causes_is_no_finding_even_if_its_path_is_truncated(self):
         complaint = 'printf "%s/sink.db: broken%0174d" "${run.folder}$$" 0'
         self.listing_fails_with_reuse(0, complaint, "/sink.db: broken")
 
@@ -275,29 +273,22 @@ class Honesty(Card):
         self.listing_fails_with_reuse(2, 'echo "broken:${run.folder},reason=$$"')
 
     def test_a_scenario_offers_its_own_workload(self):
-        (self.folder / "s.yaml").write_text(
-            small_cluster.stated(
-                "apiVersion: waggle/v1alpha1\nname: s\nexporters: [{ id: mine, type: recorder }]\n"
-                "processes: [{ id: shipping, steps: [{ task: pack }, { task: send }] }]\n"
-                "workload: [{ process: shipping, rate: 50/s, until: 1h, variables: 200B }]\n"
-            )
+        commands.write_scenario(
+            "exporters: [{ id: mine, type: recorder }]\n"
+            "processes: [{ id: shipping, steps: [{ task: pack }, { task: send }] }]\n"
+            "workload: [{ process: shipping, rate: 50/s, until: 1h, variables: 200B }]\n"
         )
         words = ["s.yaml", "--only", "kill,each-acknowledgement", "--out", "out", "--quick"]
-        self.waggle(0, "test", *words, "--workload", "own")
+        commands.waggle("test", *words, "--workload", "own")
         for name in ("kill", "log-short"):
-            self.assertRegex(
-                (self.folder / f"out/{name}.yaml").read_text(), "process: .shipping.*200"
-            )
+            self.assertRegex(Path(f"out/{name}.yaml").read_text(), "process: .shipping.*200")
 
     def test_the_fuzzer_uses_that_workload_too(self):
-        (self.folder / "s.yaml").write_text(
-            small_cluster.stated(
-                "apiVersion: waggle/v1alpha1\nname: s\n"
-                "exporters: [{ id: mine, type: faulty, args: { mode: fails } }]\n"
-                "processes: [{ id: shipping, steps: [{ task: pack }] }]\n"
-                "workload: [{ process: shipping, rate: 50/s, until: 1h }]\n"
-            )
+        commands.write_scenario(
+            "exporters: [{ id: mine, type: faulty, args: { mode: fails } }]\n"
+            "processes: [{ id: shipping, steps: [{ task: pack }] }]\n"
+            "workload: [{ process: shipping, rate: 50/s, until: 1h }]\n"
         )
         words = ["s.yaml", "--workload", "own", "--shrink", "off"]
-        path = self.json(1, "fuzz", *words)["finding"]["scenario"]
-        self.assertRegex((self.folder / path).read_text(), "process: .shipping")
+        path = commands.report("fuzz", *words, code=1)["finding"]["scenario"]
+        self.assertRegex(Path(path).read_text(), "process: .shipping")

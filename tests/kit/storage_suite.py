@@ -1,8 +1,12 @@
 """Exporters with storage of their own: under the kit, in every report, and over many seeds."""
 
+import unittest
+from pathlib import Path
+
 import cases
+import commands
 import pytest
-from bench import ROOT, Bench, built
+from bench import ROOT, built, short_scenario
 
 ROWS = (
     'for db in "${run.folder}"/*.db; do '
@@ -30,48 +34,55 @@ def sqlite():
     return built(ROOT / "exporters/sqlite/exporter.c", "-lsqlite3")
 
 
-class Storage(Bench):
+class Storage(unittest.TestCase):
     def failover(self, keys, args=ARGS):
-        return self.scenario(f"path: {sqlite()}, args: {{ {args} }}, {keys}", KILL, "brokers: 3")
+        return short_scenario(f"path: {sqlite()}, args: {{ {args} }}, {keys}", KILL, "brokers: 3")
 
     @pytest.mark.slow
     def test_the_card_finds_an_early_acknowledgement_only_where_it_can_see(self):
         words = ["test", sqlite(), "--only", "kill-at-acknowledge", "--shrink", "off"]
         words += ["--args"]
         early = f"{{ {ARGS}, acks: early }}"
-        self.assertIn("sink not seen", self.waggle(4, *words, early).stdout)
-        self.assertIn("ack-soundness", self.waggle(1, *words, early, "--contents", ROWS).stdout)
+        self.assertIn("sink not seen", commands.waggle(*words, early, code=4).stdout)
+        self.assertIn(
+            "ack-soundness", commands.waggle(*words, early, "--contents", ROWS, code=1).stdout
+        )
 
     @pytest.mark.details
     def test_every_report_says_that_the_sink_is_not_seen(self):
         names = ("junit", "md", "json")
         reporters = [word for name in names for word in ("--reporter", f"{name}={name}.out")]
         reporters += ["--reporter", "github"]
-        said = self.waggle(4, "run", self.failover("isolate: none"), "--seed", "1", *reporters)
+        said = commands.waggle(
+            "run", self.failover("isolate: none"), "--seed", "1", *reporters, code=4
+        )
         self.assertIn("s, exporter mine: sink not seen", said.stdout)
         self.assertIn("::error title=waggle::not checked: what mine stored: its", said.stderr)
         for name in names:
-            self.assertIn("not seen", (self.folder / f"{name}.out").read_text(), name)
+            self.assertIn("not seen", Path(f"{name}.out").read_text(), name)
 
     def test_each_broker_process_has_one_that_dies_unflushed_in_a_fresh_folder(self):
-        (self.folder / "farewell.c").write_text(FAREWELL)
-        plugin = built(ROOT / "exporters/template/exporter.c", self.folder / "farewell.c")
-        scenario = self.scenario(f"path: {plugin}, isolate: process", KILL, "brokers: 3")
-        storage = self.folder / "o/runs/s/1/storage"
+        Path("farewell.c").write_text(FAREWELL)
+        plugin = built(ROOT / "exporters/template/exporter.c", Path.cwd() / "farewell.c")
+        scenario = short_scenario(f"path: {plugin}, isolate: process", KILL, "brokers: 3")
+        storage = Path.cwd() / "o/runs/s/1/storage"
         storage.mkdir(parents=True)
         (storage / "stale").write_text("of another run")
-        self.waggle(0, "run", scenario, "--seed", "1", "--out", "o", "--keep-storage")
+        commands.waggle("run", scenario, "--seed", "1", "--out", "o", "--keep-storage")
         self.assertEqual([path.read_text() for path in storage.iterdir()], [""] * 4)
 
     @pytest.mark.slow
     def test_a_correct_one_passes_many_seeds_with_and_without_a_listing(self):
         seeds = 100 if cases.CAMPAIGN else 3
         for code, keys in (0, f"sink: {{ contents: '{ROWS}' }}"), (4, "isolate: none"):
-            said = self.waggle(code, "run", self.failover(keys), "--seeds", seeds).stdout
+            said = commands.waggle("run", self.failover(keys), "--seeds", seeds, code=code).stdout
             self.assertIn(f"{seeds} passed, 0 failed", said)
 
+    @pytest.mark.slow
     @pytest.mark.details
     def test_one_that_acknowledges_first_is_red_within_twenty(self):
         scenario = self.failover(f"sink: {{ contents: '{ROWS}' }}", ARGS + ", acks: early")
-        said = self.waggle(1, "run", scenario, "--seeds", "20", "--max-fail", "1", "-j1").stdout
+        said = commands.waggle(
+            "run", scenario, "--seeds", "20", "--max-fail", "1", "-j1", code=1
+        ).stdout
         self.assertIn("ack-soundness (blame: plugin)", said)

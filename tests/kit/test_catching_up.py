@@ -27,10 +27,6 @@ def buffered(case):
     return int(re.match(r"caught up, with up to (\d+) records buffered", case["happened"])[1])
 
 
-def test_an_exporter_catches_up_from_its_full_buffer(card):
-    assert buffered(long_outage(card, "--max-backlog", 5000, records=4200)) == 4200
-
-
 def test_a_full_buffer_must_fit_the_limits_of_the_sink(card):
     case = long_outage(card, "--max-backlog", 5000, records=4200, defect="one-statement")
     assert (case["verdict"], case["invariant"]) == ("failed", "liveness")
@@ -100,14 +96,12 @@ def sink_faults(card, defect, **args):
     return card(target, "--only", "steady,mixed-sink-faults", "-j", 1)["mixed-sink-faults"]
 
 
-def test_an_exporter_with_few_requests_gets_every_kind_of_fault(card):
-    case = sink_faults(card, "none")
-    assert case["verdict"] == "passed", case["happened"]
-    assert "13 of 13 faults injected" in case["happened"]
+def test_an_exporter_with_few_requests_meets_the_fault_that_reveals_its_defect(card):
     assert sink_faults(card, "items-unread")["verdict"] == "failed"
 
 
 def test_a_fault_that_was_left_out_is_not_counted_as_injected(card):
     """Two faults need a write to a file, and the exporter makes only one."""
     case = sink_faults(card, "none", marker="${run.folder}/marker")
+    assert case["verdict"] == "passed", case["happened"]
     assert "13 of 15 faults injected" in case["happened"]

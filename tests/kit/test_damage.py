@@ -1,22 +1,21 @@
 """A finding follows a record that was really damaged, and shows the steps that touched it."""
 
-import json
 import re
 import sys
 from pathlib import Path
 
 import built
+import commands
 import pytest
 import python_targets
-import small_cluster
 
 pytestmark = pytest.mark.slow
 SHORT = {"process": "one-task", "rate": "2/s", "until": "8s"}
 # Each event updates its instance in the index of the event's own day.
 DAILY = """
-import json, sys, time, urllib.request
+import sys, time
 sys.path.insert(0, sys.argv[1])
-from batch_host import serve
+from batch_host import bulk, serve
 
 def store(args, events, now):
     lines = []
@@ -27,21 +26,15 @@ def store(args, events, now):
             day = time.strftime("%Y.%m.%d", time.gmtime(e["timestamp"] / 1000))
             lines.append({"update": {"_index": "instances-" + day, "_id": str(e["key"])}})
             lines.append({"doc": {"key": e["key"], field: e["timestamp"]}, "doc_as_upsert": True})
-    body = "".join(json.dumps(line) + "\\n" for line in lines).encode()
-    request = urllib.request.Request(
-        args["url"] + "/_bulk", body, {"Content-Type": "application/x-ndjson"})
     if lines:
-        urllib.request.urlopen(request, timeout=10).close()
+        bulk(args["url"], lines)
 
 serve(["PROCESS_INSTANCE"], store)
 """
 
 
 def scenario(exporter, **keys):
-    keys = {"apiVersion": "waggle/v1alpha1", "name": "s", "workload": [SHORT], **keys}
-    keys["exporters"] = [{"id": "mine", **exporter}]
-    Path("s.yaml").write_text(small_cluster.stated(json.dumps(keys)))
-    return "s.yaml"
+    return commands.write_scenario(keys, workload=[SHORT], exporters=[{"id": "mine", **exporter}])
 
 
 def in_files(design, defect):
@@ -88,7 +81,7 @@ def test_a_scenario_follows_a_lost_record_too(waggle):
     ("design", "defect", "unsynced"),
     [
         ("Append", "no-sync", r"1\.txt"),
-        ("Rename", "no-sync", r"1\.txt"),
+        pytest.param("Rename", "no-sync", r"1\.txt", marks=pytest.mark.campaign),
         ("Batches", "no-folder-sync", r"the name of 1-\d+-\d+\.txt"),
     ],
 )
@@ -100,7 +93,10 @@ def test_a_file_that_was_acknowledged_before_its_sync(waggle, design, defect, un
 
 def test_an_exporters_own_clean_up_is_named(card):
     target = python_targets.redis(Path(), "trim-on-open", ["JOB"])
-    evidence = card(target, "--only", "kill", "-j", 1, code=1)["kill"]["evidence"]
+    case = card(target, "--only", "kill", "-j", 1, code=1)["kill"]
+    assert re.search(r"disappeared between 10\.300s and \d", case["happened"]), case
+    assert case["advice"] == ""
+    evidence = case["evidence"]
     assert evidence["fate"] == "removed"
     assert "is missing after the exporter's own XTRIM" in evidence["observed"]
     assert re.search(r"\[restart\].* > XTRIM", evidence["operations"]), evidence

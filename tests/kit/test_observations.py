@@ -7,19 +7,21 @@ from pathlib import Path
 
 import commands
 import pytest
-import small_cluster
 
 pytestmark = pytest.mark.slow
 KEEPER = Path(__file__).parent / "keeper.py"
 SCREEN = 24
 # It counts events again after a restart, and its `close` fails without `open`.
 TWO_BUGS = """
-import json, sqlite3, sys
+import sqlite3, sys
+sys.path.append(sys.argv[1])
+import host
 
 db = None
-for call in map(json.loads, sys.stdin.buffer):
+def respond(call):
+    global db, file
     actions = []
-    response = {"call": call["call"], "result": "ok", "actions": actions}
+    response = {"actions": actions}
     try:
         if call["do"] == "configure":
             file = call["args"]["file"]
@@ -35,7 +37,9 @@ for call in map(json.loads, sys.stdin.buffer):
             db.close()
     except Exception as error:
         response.update(result="retry", reason=repr(error))
-    print(json.dumps(response), flush=True)
+    return response
+
+host.serve_calls(respond)
 """
 # An archive in Protobuf, whose field 12 follows the intent by chance, and whose field 13 is random.
 PROTOBUF = """
@@ -66,22 +70,19 @@ serve(["JOB"], store)
 """
 # An item that gets status 429 goes to the index `aside`.
 GIVES_UP = """
-import json, sys, urllib.request
+import sys
 sys.path.insert(0, sys.argv[1])
-from batch_host import serve
+from batch_host import bulk, serve
 
-def bulk(url, index, events):
+def send(url, index, events):
     lines = [
         line for e in events
         for line in ({"index": {"_index": index, "_id": str(e["position"])}}, e | {"value": {}})]
-    body = "".join(json.dumps(line) + "\\n" for line in lines).encode()
-    request = urllib.request.Request(url + "/_bulk", body, {"Content-Type": "application/x-ndjson"})
-    with urllib.request.urlopen(request, timeout=10) as response:
-        items = json.load(response)["items"]
+    items = bulk(url, lines)["items"]
     return [e for e, item in zip(events, items) if item["index"]["status"] == 429]
 
 def store(args, events, now):
-    if (busy := bulk(args["url"], "events", events)) and bulk(args["url"], "aside", busy):
+    if (busy := send(args["url"], "events", events)) and send(args["url"], "aside", busy):
         raise OSError("busy")
 
 serve(["JOB"], store)
@@ -89,11 +90,9 @@ serve(["JOB"], store)
 
 
 def card(cases, args, *types, code, program=KEEPER):
-    usual = ["--format", "json", "--shrink", "off", "--no-code-coverage", "-j", 1, "--only", cases]
     target = ["--database", "sqlite", "--args", f"{{ file: '${{sink.database}}', {args} }}"]
     command = [sys.executable, program, *types]
-    done = commands.waggle("test", *usual, *target, "--", *command, code=code)
-    report = json.loads(done.stdout)
+    report = commands.card_report("-j", 1, "--only", cases, *target, "--", *command, code=code)
     commands.cases_of(report)
     return report
 
@@ -110,31 +109,34 @@ def finding(cases, args, *types):
 
 
 def test_a_row_that_is_deleted_too_soon_has_its_age():
-    report = finding("steady", "keep: 300, defect: wrong-unit")
+    report = finding("steady", "keep: 300, defect: wrong-unit", "JOB")
     assert "deleted a row too early" in report["headline"]
     (history,) = rows(report, "history")
     assert re.search(r"CREATED writes it.* deleted at an age of .*s of COMPLETED$", history)
 
 
-@pytest.mark.parametrize(
-    ("case", "defect", "value_type", "age"),
-    [
-        ("steady", "null-is-old", "JOB", " m?s"),
-        ("new-year", "by-start", "PROCESS_INSTANCE", " days"),
-    ],
-)
-def test_the_row_of_an_open_entity_is_deleted_and_created_again(case, defect, value_type, age):
-    report = finding(case, f"keep: 2592000, defect: {defect}", value_type)
+def assert_deleted_while_open(report, age):
     (history,) = rows(report, "history")
     assert re.search(rf"age of [\d.]+{age}.*while its entity was open.*creates it again", history)
     assert "clean-up" in rows(report, "advice")[0]
 
 
+def test_the_deleted_row_of_an_open_entity_is_one_finding_with_and_without_faults():
+    report = finding("steady,kill,sink-down", "keep: 2592000, defect: null-is-old", "JOB")
+    assert report["failed"] > 1
+    assert_deleted_while_open(report, " m?s")
+
+
+@pytest.mark.campaign  # another clean-up and age; CI has the previous test
+def test_the_row_of_an_old_open_instance_is_deleted_and_created_again():
+    report = finding("new-year", "keep: 2592000, defect: by-start", "PROCESS_INSTANCE")
+    assert_deleted_while_open(report, " days")
+
+
 def test_a_pass_says_what_a_clean_up_deletes():
-    report = card("sample-log", "keep: 300", code=0)
+    report = card("sample-log", "keep: 300", "JOB", code=0)
     (text,) = rows(report, "clean-up")
     assert re.fullmatch(r"jobs: rows with state=COMPLETED.* deleted after 60 s to 5 min", text)
-    assert not rows(card("sample-log", "", code=0), "clean-up")
 
 
 def test_a_pass_lists_each_reason_of_dead_letters_with_a_record():
@@ -145,6 +147,7 @@ def test_a_pass_lists_each_reason_of_dead_letters_with_a_record():
     assert sorted(each[1] for each in reasons) == ["IntegrityError", "UnicodeEncodeError"]
     (table,) = [each for each in report["sink_tables"] if each["name"] == "aside"]
     assert len(table["reasons"]) == 2
+    assert not rows(report, "clean-up")
 
 
 def test_a_batch_that_is_set_aside_for_one_record():
@@ -152,20 +155,18 @@ def test_a_batch_that_is_set_aside_for_one_record():
     assert "needless-dead-letter" in case["failure"] and "another batch" in case["happened"]
 
 
-def test_a_needless_dead_letter_names_both_indices_and_its_fault(waggle):
+def test_a_needless_dead_letter_names_both_indices_and_its_fault():
     Path("search.py").write_text(GIVES_UP)
     command = [sys.executable, "search.py", str(KEEPER.with_name("sixth_set"))]
     mine = {"id": "mine", "type": "stdio", "command": command, "args": {"url": "${sink.url}"}}
-    scenario = {"apiVersion": "waggle/v1alpha1", "name": "s"}
-    scenario["services"] = [{"id": "es", "type": "search"}]
+    scenario = {"services": [{"id": "es", "type": "search"}]}
     scenario["exporters"] = [mine | {"sink": {"service": "es"}}]
     scenario["workload"] = [{"process": "one-task", "rate": "2/s", "until": "8s"}]
     scenario["faults"] = [
         {"after": {"event": "http.sent", "nth": nth}, "fault": fault, "times": 1, "for": "2s"}
         for fault, nth in (("service.error", 1), ("service.readOnly", 5))
     ]
-    Path("s.yaml").write_text(small_cluster.stated(json.dumps(scenario)))
-    said = " ".join(waggle("run", "s.yaml", "--seed", 1, code=1).stdout.split())
+    said = commands.said("run", commands.write_scenario(scenario), "--seed", 1, code=1)
     assert re.search("aside has JOB .* puts in events .sink-state", said), said
     assert re.search(r"sequence receives \d+ > POST /_bulk > \[service.readOnly\]", said), said
 
@@ -186,14 +187,14 @@ def test_an_event_that_is_set_aside_has_its_reason():
 
 
 def test_a_lease_that_stays_is_named_and_so_is_the_file():
-    report = finding("mixed-sink-faults", "lease: true, defect: lease-stays")
+    report = finding("mixed-sink-faults", "lease: true, defect: lease-stays", "JOB")
     assert re.search("`lease: taken=.* stays", str(rows(report, "history")))
     assert "keeper.py.db" not in json.dumps(report)
 
 
 def test_damaged_data_comes_before_a_smaller_bug():
     Path("two.py").write_text(TWO_BUGS)
-    report = card("mixed-restarts", "", code=1, program="two.py")
+    report = card("mixed-restarts", "", KEEPER.parent, code=1, program="two.py")
     assert "wrong rows" in report["headline"], report["summary"]
     assert ["close-without-open-fails" in each for each in rows(report, "also")] == [True]
 
@@ -202,9 +203,8 @@ def test_a_pass_names_no_field_of_protobuf():
     Path("archive.py").write_text(PROTOBUF)
     cases, folder = "sample-log,mixed-values,kill", KEEPER.with_name("sixth_set")
     report = card(cases, "", folder, code=0, program="archive.py")
-    assert report["passed"] == 3 and "nested value" in str(rows(report, "stores")), report[
-        "summary"
-    ]
+    assert report["passed"] == 3, report["summary"]
+    assert "nested value" in str(rows(report, "stores")), report["summary"]
     assert "#" not in json.dumps(report["summary"]), report["summary"]
 
 
@@ -212,9 +212,3 @@ def test_one_bug_is_one_finding_on_one_screen(waggle):
     done = waggle("test", "faulty", "--args", "mode: acks-in-close", "--quick", "-j", 1, code=1)
     screen = done.stderr + done.stdout
     assert len(screen.splitlines()) <= SCREEN and screen.count("got stuck") == 1, screen
-
-
-def test_a_loss_without_faults_does_not_return_with_each_fault():
-    cases = "steady,kill,sink-down,mixed-restarts"
-    report = finding(cases, "keep: 2592000, defect: null-is-old")
-    assert report["failed"] > 1

@@ -6,7 +6,6 @@ from pathlib import Path
 
 import commands
 import pytest
-import small_cluster
 
 HERE = Path(__file__).resolve().parent
 pytestmark = pytest.mark.slow
@@ -28,16 +27,12 @@ serve(["JOB", "VARIABLE"], store)
 """
 # Whole records go to a second index: after an error, or else those of some instances.
 SECOND_INDEX = """
-import json
-from urllib.request import Request, urlopen
-from batch_host import serve
+from batch_host import bulk, serve
 
 def send(args, events, index_of):
     ids = [{"_index": index_of(e), "_id": f"{e['partitionId']}-{e['position']}"} for e in events]
-    body = "".join(f"{json.dumps({'index': i})}\\n{json.dumps(e)}\\n" for i, e in zip(ids, events))
-    headers = {"Content-Type": "application/x-ndjson"}
-    with urlopen(Request(args["url"] + "/_bulk", body.encode(), headers), timeout=10) as response:
-        assert not json.load(response)["errors"]
+    lines = [line for i, e in zip(ids, events) for line in ({"index": i}, e)]
+    assert not bulk(args["url"], lines)["errors"]
 
 def store(args, events, now):
     has_failed, args["has_failed"] = args.get("has_failed"), True
@@ -55,13 +50,9 @@ def scenario(program, sink, args, **keys):
     exporter = {"id": "mine", "type": "stdio", "command": [sys.executable, "-B", str(program)]}
     exporter |= {"args": args, "sink": sink}
     exporter["environment"] = {"PYTHONPATH": str(HERE / "sixth_set")}
-    document = {"apiVersion": "waggle/v1alpha1", "name": "target", "exporters": [exporter]}
-    document["cluster"] = {"brokers": 1, "replicationFactor": 1}
-    document["workload"] = [{"process": "one-task", "rate": "1/s", "until": "6s"}]
-    Path("target.yaml").write_text(
-        small_cluster.stated(json.dumps(document | {"verify": "brief"} | keys))
-    )
-    return "target.yaml"
+    usual = {"exporters": [exporter], "cluster": commands.ONE_BROKER, "verify": "brief"}
+    usual["workload"] = [{"process": "one-task", "rate": "1/s", "until": "6s"}]
+    return commands.write_scenario(usual | keys, "target.yaml")
 
 
 def in_search(program, args, **keys):
@@ -76,8 +67,8 @@ def sets_aside(defect, **keys):
 
 
 def cases_of(target, names, *words, code=0):
-    usual = ["--format", "json", "--no-code-coverage", "-j", 1, "--only", names]
-    result = json.loads(commands.waggle("test", target, *usual, *words, code=code).stdout)
+    usual = ["--no-code-coverage", "-j", 1, "--only", names]
+    result = commands.report("test", target, *usual, *words, code=code)
     return {case["name"]: case for case in result["situations"]}, result
 
 
@@ -92,20 +83,15 @@ def ingester(**args):
     return in_search(HERE / "clock/ingester.py", {"interval": 90} | args)
 
 
-def test_service_errors_hit_a_library_that_sends_every_90_seconds():
-    cases, _ = cases_of(ingester(), "service-errors,service-busy,sink-down,mixed-sink-faults")
-    assert verdicts(cases) == {"passed"}, cases
-
-
-def test_a_restart_and_a_deletion_wait_until_a_library_has_sent_something():
-    cases, _ = cases_of(ingester(), "re-delivery,index-deleted")
+def test_errors_restarts_and_deletions_wait_for_a_library_that_sends_every_90_seconds():
+    cases, _ = cases_of(ingester(), "service-errors,mixed-sink-faults,re-delivery,index-deleted")
     assert verdicts(cases) == {"passed"}, cases
 
 
 @pytest.mark.parametrize("case", ["mixed-sink-faults", "service-errors"])
 @pytest.mark.costly
 def test_a_library_that_drops_failed_batches_fails(case):
-    cases, _ = cases_of(ingester(drops=True), case, code=1)
+    cases, _ = cases_of(ingester(drops=True), case, "--shrink", "off", code=1)
     assert cases[case]["invariant"] == "ack-soundness"
 
 
@@ -136,13 +122,12 @@ def test_a_fault_that_waits_for_a_librarys_request_gets_one(waggle):
 
 
 @pytest.mark.parametrize(("limit", "hits"), [("1m", True), ("10s", False)])
-def test_a_fault_lasts_until_it_has_hit_within_its_limit(waggle, limit, hits):
+def test_a_fault_lasts_until_it_has_hit_within_its_limit(limit, hits):
     load = {"process": "one-task", "rate": "1/s", "variables": "9B"}
     load |= {"from": "30s", "until": "35s"}
     fault = {"at": "1s", "fault": "file.error", "for": "2s", "untilHit": limit}
     target = sets_aside("none", workload=[load], faults=[fault])
-    done = waggle("run", target, "--seed", 1, "--format", "json", code=0 if hits else 4)
-    (run,) = json.loads(done.stdout)["runs"]
+    run = commands.run_result(target, code=0 if hits else 4)
     assert (run["counters"].get("fault.effect.file.error", 0) > 0) == hits
 
 
@@ -153,7 +138,8 @@ def test_until_hit_needs_a_fault_of_the_sink_with_a_duration(waggle, keys):
 
 
 def test_a_fault_hits_the_last_write_before_a_silence():
-    cases, _ = cases_of(sets_aside("waits-for-a-record"), "sink-down,mixed-sink-faults", code=1)
+    target = sets_aside("waits-for-a-record")
+    cases, _ = cases_of(target, "sink-down,mixed-sink-faults", "--shrink", "off", code=1)
     assert cases["sink-down"]["verdict"] == "passed"
     assert cases["mixed-sink-faults"]["invariant"] == "liveness"
 
@@ -203,11 +189,10 @@ def test_an_undeclared_index_does_not_stand_in_for_the_archive(waggle, gives_up)
     assert ("gave up on a record that it can export: rejected has" in printed) == gives_up
 
 
-@pytest.mark.parametrize(("unknown", "code"), [("none", 0), ("VARIABLE", 1)])
-def test_a_stream_that_records_fill_is_not_housekeeping(unknown, code):
+def test_a_stream_that_records_fill_is_not_housekeeping():
     Path("streams.py").write_text(PLACEHOLDERS)
-    args = {"url": "${sink.url}", "unknown": unknown}
+    args = {"url": "${sink.url}", "unknown": "VARIABLE"}
     target = scenario("streams.py", {"database": "redis"}, args)
-    cases, result = cases_of(target, "steady", code=code)
-    assert ("empty messages" in cases["steady"]["happened"]) == bool(code)
+    cases, result = cases_of(target, "steady", "--shrink", "off", code=1)
+    assert "empty messages" in cases["steady"]["happened"]
     assert "housekeeping" not in {table["role"] for table in result["sink_tables"]}

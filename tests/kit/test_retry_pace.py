@@ -24,9 +24,7 @@ def target(args: dict, **keys: object) -> Path:
 
 
 def card(code: int, case: str, **args: object) -> dict:
-    usual = ["--format", "json", "--shrink", "off", "--no-code-coverage", "-j", 1]
-    done = commands.waggle("test", target(args), *usual, "--only", case, code=code)
-    return json.loads(done.stdout)
+    return commands.card_report(target(args), "-j", 1, "--only", case, code=code)
 
 
 def pace(result: dict) -> str:
@@ -40,16 +38,7 @@ def run(code: int, args: dict, down: str = "40s", **keys: object) -> dict:
         "faults": [{"at": "0s", "fault": "sink.down", "for": down, "idleCluster": True}],
         "verify": "brief",
     }
-    words = ["--format", "json", "--seed", 1, "--shrink", "off"]
-    done = commands.waggle("run", target(args, **keys), *words, code=code)
-    (result,) = json.loads(done.stdout)["runs"]
-    return result
-
-
-def replay(code: int, result: dict) -> dict:
-    words = shlex.split(result["replay"])[1:]
-    (again,) = json.loads(commands.waggle(*words, "--format", "json", code=code).stdout)["runs"]
-    return again
+    return commands.run_result(target(args, **keys), code=code)
 
 
 def limit(name: str, **bounds: object) -> dict:
@@ -101,7 +90,8 @@ def test_a_replay_has_the_figures_and_the_finding():
     limits = [limit("failedAttempts", max=5), limit("longestRetryPause", max="1m")]
     result = run(1, {"by": "timer", "first": 1}, "10m", expect=limits, outage="clocks")
     assert len(result["violations"]) == 3
-    assert replay(1, result)["violations"] == result["violations"]
+    (again,) = commands.report(*shlex.split(result["replay"])[1:], code=1)["runs"]
+    assert again["violations"] == result["violations"]
 
 
 def test_attempts_whose_pauses_took_no_virtual_time_are_not_counted():

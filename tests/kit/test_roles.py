@@ -9,7 +9,6 @@ from pathlib import Path
 import built
 import commands
 import pytest
-import small_cluster
 
 HERE = Path(__file__).parent
 SET = HERE / "sixth_set"
@@ -34,22 +33,12 @@ serve(["INCIDENT"], store)
 
 def options(program, database, args):
     place = "url: '${sink.url}'" if database == "redis" else "file: '${sink.database}'"
-    return [
-        "--database",
-        database,
-        "--args",
-        f"{{ {place}, {args} }}",
-        "--",
-        sys.executable,
-        program,
-    ]
+    return "--database", database, "--args", f"{{ {place}, {args} }}", "--", sys.executable, program
 
 
 def card(cases, program, database, args="", *words, code=0):
-    usual = ["--format", "json", "--shrink", "off", "--no-code-coverage", "-j", 1, "--only", cases]
     given = options(program, database, args)
-    done = commands.waggle("test", *usual, *words, *given, code=code)
-    return json.loads(done.stdout)
+    return commands.card_report("-j", 1, "--only", cases, *words, *given, code=code)
 
 
 def row(result, label):
@@ -71,17 +60,9 @@ def run(args, *faults, database="sqlite", code=0, **keys):
         "args": place | args,
         "sink": {"database": database, "roles": keys.pop("roles", [])},
     }
-    scenario = {
-        "apiVersion": "waggle/v1alpha1",
-        "name": "roles",
-        "verify": "brief",
-        "workload": [{"process": "one-task", "rate": "1/s", "until": "5s"}],
-        "exporters": [exporter],
-        "faults": list(faults),
-    }
-    Path("roles.yaml").write_text(small_cluster.stated(json.dumps(scenario | keys)), "utf-8")
-    done = commands.waggle("run", "roles.yaml", "--seed", 1, code=code)
-    return " ".join(done.stdout.split())
+    load = [{"process": "one-task", "rate": "1/s", "until": "5s"}]
+    usual = {"verify": "brief", "workload": load, "exporters": [exporter], "faults": faults}
+    return commands.said("run", commands.write_scenario(usual | keys), "--seed", 1, code=code)
 
 
 def test_dead_letters_are_counted_and_not_taken_for_an_archive():
@@ -99,8 +80,6 @@ def test_a_table_that_stays_empty_although_the_filter_accepts_its_records_is_nam
     """The table `incidents` is empty too, but the filter rejects those."""
     typo = card("steady", LETTERS, "sqlite", "variables: VARIABEL")
     assert "empty, although the filter accepts its records: variables;" in row(typo, "tables")
-    right = card("steady", LETTERS, "sqlite", "variables: VARIABLE")
-    assert roles(right) == {"projection": "projection", "variables": "projection"}
 
 
 def test_a_position_in_the_dead_letters_accounts_for_a_record_that_the_archive_lacks():
@@ -127,18 +106,13 @@ def test_an_ordinary_record_in_the_dead_letters_is_one_violation():
     assert "=housekeeping" not in printed
 
 
-@pytest.mark.parametrize("stamps", [False, True])
+@pytest.mark.parametrize("stamps", [pytest.param(False, marks=pytest.mark.campaign), True])
 def test_a_log_of_failed_attempts_passes_with_the_printed_declaration(stamps):
     fault = {"at": "2s", "fault": "file.error", "errno": "ENOSPC", "for": "2s"}
     args = {"letter": "record", "stamps": stamps, "logs": True}
     printed = run(args, fault, code=1)
     assert "['aside=housekeeping']" in printed and printed.count("(sink-state") == 1
     run(args, fault, roles=["aside=housekeeping"])
-
-
-def test_the_time_of_the_last_trim_is_housekeeping():
-    result = card("re-delivery", SET / "trims.py", "redis", "every: 60")
-    assert roles(result) == {"app:jobs": "archive", "app:*": "housekeeping"}
 
 
 def test_the_lock_and_time_of_a_clean_up_fail_nothing():

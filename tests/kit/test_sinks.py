@@ -1,23 +1,22 @@
 """The simulated search engine as a sink, and the meaning of a failed reading."""
 
 import json
-import shutil
 import sys
 from pathlib import Path
 
+import commands
 import pytest
 import python_packages
 import yaml
 
 HERE = Path(__file__).parent
 SET = HERE / "sixth_set"
+FEW_RECORDS = HERE / "baselines/format-1/records.ndjson"
 pytestmark = pytest.mark.slow
 
 # The modes decide which records are archived, and whether the last of each job is stored too.
 ARCHIVE = """
-import json
-from urllib.request import Request, urlopen
-from batch_host import serve
+from batch_host import bulk, serve
 
 def store(args, events, now):
     lines, modes = [], args["mode"].split()
@@ -31,31 +30,23 @@ def store(args, events, now):
             lines += [{"index": {"_index": "jobs", "_id": str(each["key"])}}, each]
     if "summary" in modes:
         lines += [{"index": {"_index": "events", "_id": f"to-{name}"}}, {"size": len(events)}]
-    body = "".join(json.dumps(line) + "\\n" for line in lines).encode()
-    headers = {"Content-Type": "application/x-ndjson"}
     if lines:
-        urlopen(Request(args["url"] + "/_bulk", body, headers)).read()
+        bulk(args["url"], lines)
 
 serve(["JOB"], store)
 """
 
 
-def entities(mode="plain", program="entities.py", **sink):
-    for name in ("batch_host.py", "entities.py"):
-        shutil.copy(SET / name, name)
+def entities(mode="plain", program=SET / "entities.py", **sink):
     scenario = yaml.safe_load((SET / "entities.yaml").read_text("utf-8"))
     scenario["workload"][0]["until"] = "4s"
     (exporter,) = scenario["exporters"]
-    exporter["command"] = [sys.executable, program]
+    exporter["command"] = [sys.executable, str(program)]
+    exporter["environment"] = {"PYTHONPATH": str(SET)}
     exporter["args"]["mode"] = mode
     exporter["sink"] |= sink
     Path("own.yaml").write_text(yaml.safe_dump(scenario | {"verify": "brief"}), "utf-8")
     return "own.yaml"
-
-
-def run(waggle, scenario, *words, code=0):
-    done = waggle("run", scenario, "--seed", 1, "--format", "json", *words, code=code)
-    return json.loads(done.stdout)["runs"][0]
 
 
 def verdicts(cases):
@@ -82,7 +73,7 @@ def test_a_projection_that_drops_a_failed_batch_fails(card):
 
 def test_a_document_with_its_last_position_is_no_record(waggle):
     scenario = entities("positions", **{"assert": "echo FAIL: on purpose"})
-    result = run(waggle, scenario, "--out", "out", code=1)
+    result = commands.run_result(scenario, "--out", "out", code=1)
     assert [each["reason"] for each in result["violations"]] == ["assertion"]
     assert result["counters"]["sink.statesCompared"] == 1
     answers = ["--answers", "out/runs/entities/1/answers.bin"]
@@ -100,32 +91,34 @@ def archive(mode, **sink):
     ("mode", "roles", "has_records"),
     [("all last", [], True), ("created last", ["jobs=projection"], False)],
 )
-def test_an_archive_beside_a_projection(waggle, mode, roles, has_records):
-    counters = run(waggle, archive(mode, roles=roles))["counters"]
+def test_an_archive_beside_a_projection(mode, roles, has_records):
+    counters = commands.run_result(archive(mode, roles=roles))["counters"]
     assert counters["sink.statesCompared"] == 1
     assert (counters.get("service.es.records", 0) > 0) == has_records
 
 
-@pytest.mark.parametrize(
-    ("mode", "reason"), [("last", "overwritten"), ("all unmappable", "ack-before-durable")]
-)
-def test_a_loss_without_a_fault_is_neither_a_projection_nor_a_filter(waggle, mode, reason):
-    result = run(waggle, archive(mode), "--shrink", "off", code=1)
-    assert reason in [each["reason"] for each in result["violations"]]
-
-
-def test_the_advice_on_overwritten_records_names_the_declaration(waggle):
-    printed = waggle("run", archive("last"), "--seed", 1, code=1).stdout
+def test_overwritten_records_are_no_projection_until_that_is_declared(waggle):
+    words = ["--seed", 1, "--reporter", "json=result.json"]
+    printed = waggle("run", archive("last"), *words, code=1).stdout
     assert "[INDEX=projection]" in printed, printed[-1500:]
+    (result,) = json.loads(Path("result.json").read_text())["runs"]
+    assert "overwritten" in [each["reason"] for each in result["violations"]]
 
 
-def test_an_archive_may_have_a_document_for_each_batch(waggle):
-    reasons = [each["reason"] for each in run(waggle, archive("all summary"))["not_checked"]]
+def test_a_rejected_document_is_not_taken_for_a_filter():
+    result = commands.run_result(archive("all unmappable"), code=1)
+    assert "ack-before-durable" in [each["reason"] for each in result["violations"]]
+
+
+def test_an_archive_may_have_a_document_for_each_batch():
+    reasons = [
+        each["reason"] for each in commands.run_result(archive("all summary"))["not_checked"]
+    ]
     assert any("the same keys in different rows" in each for each in reasons)
 
 
 def test_an_approved_state_shows_a_change_in_the_documents(waggle, card):
-    waggle("plugin", "approve", entities(), "--approved", "approved")
+    waggle("plugin", "approve", entities(), "--approved", "approved", "--history", FEW_RECORDS)
     assert "jobs: _id=" in Path("approved/state.txt").read_text("utf-8")
     only = ["--approved", "approved", "--only", "approved-state"]
     assert card(entities(), *only)["approved-state"]["verdict"] == "passed"
@@ -148,14 +141,14 @@ def test_times_in_a_projection_cause_no_doubt(waggle):
 def with_contents(waggle, command, *words, code):
     return waggle(
         *("test", "--only", "long-outage", "--max-backlog", 99, "--shrink", "off"),
-        *("--args", '{"folder":"${run.folder}","bug":"none"}', "--contents", command, *words),
+        *("--args", '{"folder":"${run.folder}","bug":"none","types":["JOB"]}'),
+        *("--contents", command, *words),
         *("--no-code-coverage", "--", sys.executable, "-B", HERE / "planted_store.py"),
         code=code,
     )
 
 
-# Campaigns also try the wordings of real servers. CI has the unknown one, and SQLite's own in
-# storage_card_suite.py: test_a_table_that_an_outage_kept_from_being_created_is_empty.
+# Campaigns also try the wordings of real servers. CI has an unknown one.
 @pytest.mark.parametrize(
     "words",
     [

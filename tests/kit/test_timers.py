@@ -7,9 +7,9 @@ import subprocess
 import sys
 from pathlib import Path
 
+import commands
 import pytest
-import small_cluster
-from bench import WAGGLE, built
+from bench import WAGGLE, built, inline
 
 HERE = Path(__file__).resolve().parent
 PYTHON = [sys.executable, "-B"]
@@ -23,9 +23,7 @@ def bugs(*names):
 def target(program, sink, exporter_args, **keys):
     exporter = {"id": "mine", "type": "stdio", "command": [*PYTHON, str(HERE / program)]}
     exporter |= {"args": exporter_args, "sink": sink}
-    scenario = {"apiVersion": "waggle/v1alpha1", "name": "target", "exporters": [exporter]}
-    Path("target.yaml").write_text(small_cluster.stated(json.dumps(scenario | keys)))
-    return "target.yaml"
+    return commands.write_scenario(keys, "target.yaml", exporters=[exporter])
 
 
 def in_sqlite(program, keys=(), **args):
@@ -44,10 +42,6 @@ def short_run(until, *faults):
     return {"cluster": cluster, "workload": [load], "faults": faults, "verify": "brief"}
 
 
-def run(waggle, scenario, code):
-    return waggle("run", scenario, "--seed", 1, code=code).stdout
-
-
 def test_a_clean_up_in_each_flush_passes(card):
     cases = card(in_sqlite("sixth_set/clean_up.py", keep=60), "--only", "steady,clock-jumps")
     assert verdicts(cases) == {"steady": "passed", "clock-jumps": "passed"}, cases
@@ -55,13 +49,24 @@ def test_a_clean_up_in_each_flush_passes(card):
 
 @pytest.mark.parametrize("archive", [False, True])
 def test_a_clean_up_with_its_own_timer_passes(waggle, archive):
-    run(waggle, in_sqlite("clock/retention.py", short_run("50s"), keep=10, archive=archive), 0)
+    waggle(
+        "run",
+        in_sqlite("clock/retention.py", short_run("50s"), keep=10, archive=archive),
+        "--seed",
+        1,
+    )
 
 
 def test_a_clean_up_excuses_only_the_rows_that_have_expired(waggle):
     outage = {"at": "70s", "fault": "file.error", "for": "6s"}
     keys = short_run("80s", outage)
-    said = run(waggle, in_sqlite("clock/retention.py", keys, keep=40, defect="retries-once"), 1)
+    said = waggle(
+        "run",
+        in_sqlite("clock/retention.py", keys, keep=40, defect="retries-once"),
+        "--seed",
+        1,
+        code=1,
+    ).stdout
     assert "sink-state" in said
 
 
@@ -73,7 +78,7 @@ def ingester():
 
 
 def test_a_librarys_flush_timer_runs_before_the_exporter_counts_as_stuck(waggle):
-    run(waggle, ingester(), 0)
+    waggle("run", ingester(), "--seed", 1)
 
 
 @pytest.mark.costly
@@ -112,9 +117,8 @@ def test_the_finding_of_a_fast_card_is_not_announced(waggle):
 
 def test_an_interrupted_confirmation_is_not_flaky():
     """The second process that is opened for the case waits for the signal."""
-    Path("gate.py").write_text(GATE)
     os.mkfifo("gate")
-    command = [WAGGLE, "test", "--only", "steady", "--format", "json", "--", *PYTHON, "gate.py"]
+    command = [WAGGLE, "test", "--only", "steady", "--format", "json", "--", *inline(GATE)]
     with subprocess.Popen(command, stdout=subprocess.PIPE, stderr=subprocess.DEVNULL) as child:
         Path("gate").read_text()
         child.send_signal(signal.SIGTERM)
@@ -122,15 +126,15 @@ def test_an_interrupted_confirmation_is_not_flaky():
     assert (case["verdict"], case["unconfirmed"], case.get("flaky")) == ("failed", True, None)
 
 
-GATE = """import json, os, signal, sys
-for call in map(json.loads, sys.stdin):
+GATE = """import host, os, signal
+def respond(call):
     if call["do"] == "export":
         if os.path.exists("has-failed"):
             open("gate", "w").close()
             signal.pause()
         open("has-failed", "w").close()
         sys.exit(1)
-    print(json.dumps({"call": call["call"], "result": "ok", "actions": []}), flush=True)
+host.serve_calls(respond)
 """
 
 

@@ -5,10 +5,13 @@ import json
 import shlex
 import shutil
 import sys
+import unittest
+from pathlib import Path
 
+import commands
 import pytest
 import python_targets
-from bench import ROOT, SCRATCH, VERDICT_ONLY, Bench
+from bench import ROOT, SCRATCH, VERDICT_ONLY, short_scenario
 from python_targets import sink_servers
 
 # isort: split
@@ -38,50 +41,52 @@ def in_files(**args):
 
 def in_redis(**args):
     server = sink_servers.redis()
-    commands = {"contents": ["SMEMBERS", "records"], "clear": ["FLUSHALL"]}
-    sink = {key: shlex.join([*server.client, *words]) for key, words in commands.items()}
+    queries = {"contents": ["SMEMBERS", "records"], "clear": ["FLUSHALL"]}
+    sink = {key: shlex.join([*server.client, *words]) for key, words in queries.items()}
     address = {"host": "${sink.host}", "port": "${sink.port}"}
     return {"args": address | args, "sink": sink | {"proxy": server.address}}
 
 
-class Card(Bench):
+class Card(unittest.TestCase):
     def mark(self, code, name, target, *words):
         if isinstance(target, dict):
-            target = self.scenario(json.dumps(target)[1:-1])
+            target = short_scenario(json.dumps(target)[1:-1])
         words = ["--only", name, "--out", "out", "-j1", *VERDICT_ONLY, *words]
-        card = self.json(code, "test", target, *words)
+        card = commands.report("test", target, *words, code=code)
         return next(one for one in card["situations"] if one["name"] == name)
 
     def loses_records(self, name, **args):
         """Repeats a case of the last card with other args."""
         words = [f"out/{name}.yaml", "--seed", 1, "--args", json.dumps(args)]
-        (violation, *_) = self.json(1, "run", *words)["runs"][0]["violations"]
+        (violation, *_) = commands.report("run", *words, code=1)["runs"][0]["violations"]
         self.assertEqual((violation["invariant"], violation["blame"]), ("ack-soundness", "plugin"))
 
 
-class PythonClocks(Bench):
+class PythonClocks(unittest.TestCase):
     def advances(self, *words, **environment):
         """How many virtual hours each of its own clocks, and of a library's, has moved."""
-        readings = self.folder / "readings"
+        readings = Path.cwd() / "readings"
         command = [sys.executable, "-B", *words, str(readings)]
         keys = {"command": command, "environment": environment}
         pause = "faults: [{ at: 2s, fault: broker.pause, target: all, for: 2h }]\nverify: brief"
         unseen = "\ntolerate: [{ untested: unchecked-output, reason: it only reads clocks }]"
-        path = self.scenario("type: stdio, " + json.dumps(keys)[1:-1], pause + unseen)
-        self.waggle(0, "run", path, "--seed", 1)
+        path = short_scenario("type: stdio, " + json.dumps(keys)[1:-1], pause + unseen)
+        commands.waggle("run", path, "--seed", 1)
         first, *_, last = map(json.loads, readings.read_text().splitlines())
         self.assertEqual(round((last[0] - first[0]) / 3600), 2)
         return [{round((last[i][key] - first[i][key]) / 3600) for key in last[i]} for i in (1, 2)]
 
+    @pytest.mark.slow
     def test_all_its_clocks_follow_virtual_time(self):
         self.assertEqual(self.advances(str(HERE / "reads_clocks.py")), [{2}, {2}])
 
+    @pytest.mark.slow
     def test_without_jumps_only_its_own_do(self):
         self.assertEqual(self.advances(str(HERE / "reads_clocks.py"), **NO_JUMPS), [{2}, {0}])
 
     @pytest.mark.slow
     def test_an_installed_package_is_its_own_with_m(self):
-        package = self.folder / "site-packages/mine"
+        package = Path.cwd() / "site-packages/mine"
         package.mkdir(parents=True)
         shutil.copy(HERE / "reads_clocks.py", package)
         (package / "__main__.py").write_text("from .reads_clocks import main\nmain()\n")
@@ -90,10 +95,10 @@ class PythonClocks(Bench):
 
     @pytest.mark.slow
     def test_they_can_stay_real_and_another_sitecustomize_runs(self):
-        (self.folder / "sitecustomize.py").write_text("open('customized', 'w').close()\n")
-        variables = {"WAGGLE_OWN_PACKAGES": "", "PYTHONPATH": str(self.folder), **NO_JUMPS}
+        Path("sitecustomize.py").write_text("open('customized', 'w').close()\n")
+        variables = {"WAGGLE_OWN_PACKAGES": "", "PYTHONPATH": str(Path.cwd()), **NO_JUMPS}
         self.assertEqual(self.advances(str(HERE / "reads_clocks.py"), **variables), [{0}, {0}])
-        self.assertTrue((self.folder / "customized").exists())
+        self.assertTrue(Path("customized").exists())
 
 
 @pytest.mark.slow
@@ -108,15 +113,15 @@ class LateOutages(Card):
     @pytest.mark.campaign  # another client; CI has the row `late-outages` of the table
     @pytest.mark.details
     def test_a_client_with_timeouts_behind_the_proxy(self):
-        self.mark(0, "late-outages", python_targets.redis(self.folder))
+        self.mark(0, "late-outages", python_targets.redis(Path.cwd()))
 
 
 @pytest.mark.slow
 class Blocking(Card):
     def passes(self, target, *names):
         words = ["--only", ",".join(names), "--require-complete", "--out", "out", "-j1"]
-        path = self.scenario(json.dumps(target)[1:-1])
-        card = self.json(0, "test", path, *words, *VERDICT_ONLY)
+        path = short_scenario(json.dumps(target)[1:-1])
+        card = commands.report("test", path, *words, *VERDICT_ONLY)
         self.assertEqual([one["verdict"] for one in card["situations"]], ["passed"] * len(names))
 
     def java_must_outlast_long_and_late_outages(self, sink, *others):
@@ -155,9 +160,9 @@ class Memory(Card):
     def leak(self, target):
         """One run with the load that a card needs to prove a leak."""
         more = "leaks: check\nmaxBacklog: 1000\nverify: brief"
-        path = self.folder / self.scenario(json.dumps(target)[1:-1], more)
+        path = Path.cwd() / short_scenario(json.dumps(target)[1:-1], more)
         path.write_text(path.read_text().replace("rate: 2/s, until: 10s", "rate: 4/s, until: 1m"))
-        run = self.json(1, "run", path, "--seed", 1)["runs"][0]
+        run = commands.run_result(path, code=1)
         self.assertEqual(run["violations"][0]["reason"], "memory-grows")
         return run["violations"][0]["message"]
 
@@ -170,16 +175,16 @@ class Memory(Card):
     @pytest.mark.costly
     def test_a_leak_in_python_is_replayed(self):
         keys = python() | {"args": {"attempts": 1, "keeps": 10**9}}
-        path = self.folder / self.scenario(json.dumps(keys)[1:-1], "leaks: check\nmaxBacklog: 1000")
+        path = Path.cwd() / short_scenario(json.dumps(keys)[1:-1], "leaks: check\nmaxBacklog: 1000")
         path.write_text(path.read_text().replace("rate: 2/s", "rate: 10/s"))
-        run = self.json(1, "run", path, "--seed", 1)["runs"][0]
+        run = commands.run_result(path, code=1)
         self.assertEqual(run["violations"][0]["reason"], "memory-grows")
-        self.assertIn(run["hash"], self.waggle(1, *shlex.split(run["replay"])[1:]).stdout)
+        self.assertIn(run["hash"], commands.waggle(*shlex.split(run["replay"])[1:], code=1).stdout)
 
     def test_a_short_run_says_that_it_could_not_check(self):
         keys = python() | {"args": {"attempts": 1}}
-        path = self.scenario(json.dumps(keys)[1:-1], "leaks: check\nverify: brief")
-        run = self.json(4, "run", path, "--seed", 1)["runs"][0]
+        path = short_scenario(json.dumps(keys)[1:-1], "leaks: check\nverify: brief")
+        run = commands.run_result(path, code=4)
         self.assertIn("not measured over enough records", json.dumps(run["not_checked"]))
 
     @pytest.mark.costly
@@ -194,14 +199,14 @@ class Memory(Card):
         tool, command = ("go", ["./exporter"]) if language == "go" else ("node", ["node", source])
         if shutil.which(tool) is None:
             self.skipTest(f"tool: {tool} is missing")
-        shutil.copytree(ROOT / "exporters/template" / language, self.folder, dirs_exist_ok=True)
+        shutil.copytree(ROOT / "exporters/template" / language, Path.cwd(), dirs_exist_ok=True)
         build = "go build" if tool == "go" else "true"
-        self.shell(0, build)
+        commands.shell(build)
         target = {"type": "stdio", "command": command, "args": {"batch": 20}}
         # In so short a run, compiled code would look like a leak if the template counted it.
         self.assertIn("live heap", self.growth(0, target, 1000)["happened"])
-        (self.folder / source).write_text((self.folder / source).read_text().replace(line, leak))
-        self.shell(0, build)
+        Path(source).write_text(Path(source).read_text().replace(line, leak))
+        commands.shell(build)
         self.assertIn("live heap", self.leak(target))
 
     def test_the_javascript_template_measures_its_heap(self):

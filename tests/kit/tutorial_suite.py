@@ -4,19 +4,24 @@
 import json
 import os
 import re
-import subprocess
 import unittest
 from pathlib import Path
 
 import cases
+import commands
 import pytest
 import toolchain
-from bench import BUGGY, ROOT, SCRATCH, WAGGLE, Bench
+from bench import BUGGY, ROOT, SCRATCH, WAGGLE, need_leak_sanitizer
 
 # isort: split
 import manual_pages  # type: ignore
 
 PREFIX = SCRATCH / "prefix"
+
+
+def in_ci_without(text):
+    """Only a campaign runs the long commands that contain the text."""
+    return lambda line: cases.CAMPAIGN or text not in line
 
 
 class Comparison(unittest.TestCase):
@@ -33,26 +38,28 @@ class Comparison(unittest.TestCase):
                 manual_pages.follow(f"```console\n{block}```\n", SCRATCH, {"PATH": "/bin"})
 
 
-class Installed(Bench):
+class Installed(unittest.TestCase):
     @classmethod
     def setUpClass(cls):
-        command = ["cmake", "--install", WAGGLE.parent, "--prefix", PREFIX]
-        subprocess.run(command, check=True, capture_output=True)
+        commands.must("cmake", "--install", WAGGLE.parent, "--prefix", PREFIX)
 
     def setUp(self):
-        super().setUp()
-        self.environment["PATH"] = f"{PREFIX}/bin:{self.environment['PATH']}"
-        self.environment["PKG_CONFIG_PATH"] = str(next(PREFIX.rglob("pkgconfig")))
+        os.environ["PATH"] = f"{PREFIX}/bin:{os.environ['PATH']}"
+        os.environ["PKG_CONFIG_PATH"] = str(next(PREFIX.rglob("pkgconfig")))
 
 
 class Guides(Installed):
     """tests/junit and tests/harness follow the Java tutorial and the guide to the C harness."""
 
-    def follow(self, name, at_least, **options):
-        self.environment.pop("WAGGLE_SHRINK", None)
-        self.environment.pop("WAGGLE_WHY", None)
+    def follow(self, name, at_least, shorter=None, **options):
+        """Outside a campaign, the first text of `shorter` is replaced with the second."""
+        os.environ.pop("WAGGLE_SHRINK", None)
+        os.environ.pop("WAGGLE_WHY", None)
         page = (ROOT / name).read_text().replace("/usr/share/", f"{PREFIX}/share/")
-        count = manual_pages.follow(page, self.folder, self.environment, **options)
+        if shorter and not cases.CAMPAIGN:
+            self.assertIn(shorter[0], page)
+            page = page.replace(*shorter)
+        count = manual_pages.follow(page, Path.cwd(), os.environ, **options)
         self.assertGreaterEqual(count, at_least)
 
     def test_every_guide_with_commands_is_followed(self):
@@ -64,12 +71,12 @@ class Guides(Installed):
     @pytest.mark.slow
     def test_readme(self):
         """In a clone, where the program is built but not installed."""
-        (self.folder / "build").mkdir()
-        (self.folder / "build" / "release").symlink_to(WAGGLE.parent)
-        self.environment["PATH"] = os.environ["PATH"]
-        (self.folder / "docs").symlink_to(ROOT / "docs")
-        self.need_leak_sanitizer()
-        self.follow("README.md", 6)
+        Path("build").mkdir()
+        (Path.cwd() / "build" / "release").symlink_to(WAGGLE.parent)
+        os.environ["PATH"] = os.environ["PATH"].removeprefix(f"{PREFIX}/bin:")
+        Path("docs").symlink_to(ROOT / "docs")
+        need_leak_sanitizer()
+        self.follow("README.md", 6, ("&& ctest ", "&& ctest -E smoke "))  # test_c runs that card
         first_screen = "\n".join((ROOT / "README.md").read_text().splitlines()[:30])
         self.assertRegex(first_screen, r"(?m)^FAILED .* records were lost")
         (test,) = re.findall(r"(?s)```c\n(.*?)```", (ROOT / "README.md").read_text())
@@ -80,7 +87,7 @@ class Guides(Installed):
         scenario = (ROOT / "docs/examples/outage.yaml").read_text()
         self.assertIn(f"```yaml\n{scenario}```", (ROOT / "README.md").read_text())
         for name in "junit.xml", "outage.html":
-            self.assertIn("outage", (self.folder / "waggle-out" / name).read_text())
+            self.assertIn("outage", (Path.cwd() / "waggle-out" / name).read_text())
 
     @pytest.mark.slow
     def test_first_run(self):
@@ -88,10 +95,7 @@ class Guides(Installed):
 
     @pytest.mark.slow
     def test_report_card(self):
-        def wanted(line):  # the whole card of a program takes a minute
-            return cases.CAMPAIGN or "--junit card.xml" not in line
-
-        self.follow("docs/guides/test-an-exporter.md", 4, wanted=wanted)
+        self.follow("docs/guides/test-an-exporter.md", 4, wanted=in_ci_without("--junit card.xml"))
 
     @pytest.mark.slow
     def test_python(self):
@@ -100,13 +104,13 @@ class Guides(Installed):
     @pytest.mark.slow
     @pytest.mark.costly
     def test_c(self):
-        self.need_leak_sanitizer()  # as gdb does, it needs ptrace
+        need_leak_sanitizer()  # as gdb does, it needs ptrace
         self.follow("docs/guides/c-exporter.md", 13)
 
     @pytest.mark.slow
     @pytest.mark.costly
     def test_external_storage(self):
-        self.need_leak_sanitizer()  # file faults need ptrace too
+        need_leak_sanitizer()  # file faults need ptrace too
         self.follow("docs/guides/external-storage.md", 8)
 
     @pytest.mark.slow
@@ -114,6 +118,7 @@ class Guides(Installed):
     def test_elasticsearch(self):
         self.follow("docs/guides/elasticsearch.md", 4)
 
+    @pytest.mark.slow
     def test_scenario(self):
         self.follow("docs/guides/write-a-scenario.md", 7)
 
@@ -136,6 +141,7 @@ class Guides(Installed):
     def test_duplicates(self):
         self.follow("docs/guides/duplicates.md", 7)
 
+    @pytest.mark.slow
     def test_two_regions(self):
         self.follow("docs/guides/two-regions.md", 2)
 
@@ -154,17 +160,18 @@ class Guides(Installed):
         page = re.sub(r"(?s)Neither file describes.*## 2\.", "", page)
         page = page.replace("--rate 20/s", "--rate 3/s").replace("--outage 24h", "--outage 20m")
         page = re.sub(r"(?m)^(  - |log growth|steady|longest|disk | +disk\.).*", "", page)
-        self.assertEqual(manual_pages.follow(page, self.folder, self.environment), 5)
+        self.assertEqual(manual_pages.follow(page, Path.cwd(), os.environ), 5)
         words = ["capacity", "planned.yaml", "--outage", "20m", "--format", "json"]
-        estimate = json.loads(self.waggle(0, *words).stdout)["peak_bytes"]
-        (results,) = self.folder.rglob("results.json")
+        estimate = json.loads(commands.waggle(*words).stdout)["peak_bytes"]
+        (results,) = Path.cwd().rglob("results.json")
         brokers = json.loads(results.read_text())["runs"][0]["usage"]["brokers"]
         peak = max(broker["used_bytes"]["peak"] for broker in brokers)
         self.assertAlmostEqual(peak, estimate, delta=estimate / 10)
         self.assertGreater(peak, 40 << 20)
 
+    @pytest.mark.slow
     def test_backups(self):
-        self.follow("docs/guides/backups.md", 10)
+        self.follow("docs/guides/backups.md", 10, wanted=in_ci_without("--seeds 10"))
 
     def test_sequences(self):
         self.follow("docs/reference/sequences.md", 1)
@@ -173,13 +180,13 @@ class Guides(Installed):
 class LibFuzzer(Installed):
     def finding(self, plugin, bug):
         words = ["--args", f"bug: {bug}", "--time-budget", "25m", "--shrink", "off"]
-        said = self.waggle(1, "fuzz", plugin, *words).stdout
+        said = commands.waggle("fuzz", plugin, *words, code=1).stdout
         self.assertIn("libFuzzer runs and", said)
         return said
 
     def by_pkg_config(self):
         flags = "$(pkg-config --cflags --libs waggle-fuzz)"
-        self.shell(0, f"{toolchain.CLANG} -fPIC -shared '{BUGGY}' {flags} -o libmine.so")
+        commands.shell(f"{toolchain.CLANG} -fPIC -shared '{BUGGY}' {flags} -o libmine.so")
         return "libmine.so"
 
     @pytest.mark.slow
@@ -187,27 +194,22 @@ class LibFuzzer(Installed):
         self.assertIn("ack-soundness", self.finding(self.by_pkg_config(), "put_unchecked"))
 
     @pytest.mark.slow
-    def test_inputs_without_faults_are_counted(self):
-        words = ["--runs", "60", "--time-budget", "25m"]
-        result = self.json(0, "fuzz", self.by_pkg_config(), *words)
-        self.assertGreater(result["screened_runs"], result["libfuzzer_runs"] / 2)
-        self.assertLessEqual(result["screened_runs"], result["libfuzzer_runs"])
-
-    @pytest.mark.slow
     def test_inputs_that_reach_more_of_the_plugin_join_the_corpus(self):
         words = ["--runs", "400", "--time-budget", "25m", "--corpus", "kept"]
-        result = self.json(0, "fuzz", self.by_pkg_config(), *words)
+        result = commands.report("fuzz", self.by_pkg_config(), *words)
         self.assertGreaterEqual(result["libfuzzer_runs"], 90)
-        self.assertTrue([path for path in self.folder.glob("kept/*") if "seed" not in path.name])
+        self.assertGreater(result["screened_runs"], result["libfuzzer_runs"] / 2)
+        self.assertLessEqual(result["screened_runs"], result["libfuzzer_runs"])
+        self.assertTrue([path for path in Path.cwd().glob("kept/*") if "seed" not in path.name])
 
     @pytest.mark.slow
     @pytest.mark.costly
     def test_the_cmake_function_builds_one_in_which_overflow_and_leak_are_found(self):
-        (self.folder / "CMakeLists.txt").write_text(
+        Path("CMakeLists.txt").write_text(
             "cmake_minimum_required(VERSION 3.16)\nproject(mine C)\n"
             f'find_package(waggle REQUIRED)\nwaggle_add_fuzzer(mine "{BUGGY}")\n'
         )
-        self.shell(0, f"CC={toolchain.CLANG} cmake -B build && cmake --build build")
+        commands.shell(f"CC={toolchain.CLANG} cmake -B build && cmake --build build")
         self.assertIn("heap-buffer-overflow", self.finding("build/libmine.so", "overflow"))
-        self.need_leak_sanitizer()
+        need_leak_sanitizer()
         self.assertIn("plugin-memory", self.finding("build/libmine.so", "leak"))

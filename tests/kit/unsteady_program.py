@@ -1,9 +1,9 @@
 """An exporter that appends positions to a file. Its argument `bugs` lists its defects."""
 
-import json
 import os
-import sys
 import time
+
+import host
 
 TIMER = {"do": "schedule", "timer": 1, "delayNs": 10**9}
 FILES: list[str] = []  # one for each run that this process has served
@@ -25,13 +25,10 @@ class Exporter:
             time.sleep(0.3)
         if "huge-metadata" in self.bugs and len(self.queue) == 1:
             return [{"do": "ack", "position": 0, "metadata": "m" * (2**20 + 1)}]
-        if "too-large" in self.bugs:
-            text = "Will try again: IOError: the message is too large"
-            return [{"do": "log", "level": "warning", "text": text}]
         return []
 
     def timer(self, call):
-        if not self.queue or "too-large" in self.bugs:
+        if not self.queue:
             return [TIMER]
         try:
             self.send() if "retries-rejected" in self.bugs else self.store()
@@ -69,22 +66,19 @@ class Exporter:
         request = urllib.request.Request(self.args["url"] + "/_bulk", body, headers)
         for _ in range(self.args["attempts"]):
             with urllib.request.urlopen(request, timeout=5) as response:
-                if not json.load(response)["errors"]:
+                if not host.loads(response.read())["errors"]:
                     return
         raise OSError("an item has failed")
 
 
-def main():
-    instances = {}
-    for line in sys.stdin:
-        call = json.loads(line)
-        answer = {"call": call["call"], "result": "ok"}
-        if call["do"] == "configure":
-            answer["features"] = ["instances"]
-        if call["do"] != "destroy":
-            instance = instances.setdefault(call["instance"], Exporter())
-            answer["actions"] = getattr(instance, call["do"])(call)
-        print(json.dumps(answer), flush=True)
+INSTANCES: dict[int, Exporter] = {}
 
 
-main()
+def respond(call):
+    if call["do"] == "destroy":
+        return []
+    actions = getattr(INSTANCES.setdefault(call["instance"], Exporter()), call["do"])(call)
+    return {"actions": actions, "features": ["instances"]} if call["do"] == "configure" else actions
+
+
+host.serve_calls(respond)

@@ -4,23 +4,27 @@ exporters after public reports."""
 import json
 import re
 import shutil
+import unittest
+from pathlib import Path
 
 import cases
+import commands
 import pytest
-from bench import BUGGY, Bench, built
+from bench import BUGGY, built, short_scenario
 
 
-class Words(Bench):
+class Words(unittest.TestCase):
     def with_bug(self, bug, keys=""):
-        return self.scenario(f"path: {built(BUGGY)}, args: {{ bug: {bug} }}, {keys}")
+        return short_scenario(f"path: {built(BUGGY)}, args: {{ bug: {bug} }}, {keys}")
 
+    @pytest.mark.slow
     @pytest.mark.details
     def test_a_refused_record_is_named_and_the_log_is_everywhere(self):
-        scenario = self.scenario(
+        scenario = short_scenario(
             f"path: {built(BUGGY)}, args: {{ bug: form }}",
             """records: [{ from: 40, json: '{"valueType": "FORM", "intent": "CREATED"}' }]""",
         )
-        said = self.waggle(1, "run", scenario, "--seed", "1", "--out", "o").stdout
+        said = commands.waggle("run", scenario, "--seed", "1", "--out", "o", code=1).stdout
         told = re.search(
             r"rejecting record 40 \(EVENT FORM CREATED\) since (\S+) \((\d+) attempts\); "
             r'its last error: "cannot store that"',
@@ -28,11 +32,11 @@ class Words(Bench):
         )
         self.assertIsNotNone(told, said)
         self.assertIn(f"{told[2]} times since {told[1]}: error: cannot store that", said)
-        timeline = (self.folder / "o/runs/s/1/timeline.ndjson").read_text().splitlines()
+        timeline = Path("o/runs/s/1/timeline.ndjson").read_text().splitlines()
         (line,) = [one for one in map(json.loads, timeline) if one["kind"] == "exporter.log"]
         self.assertEqual((line["text"], line["times"]), ("cannot store that", int(told[2])))
-        stored = next((self.folder / "o").rglob("s.yaml"))
-        trace = self.waggle(1, "replay", stored, "--seed", "1", "--trace").stdout
+        stored = next(Path("o").rglob("s.yaml"))
+        trace = commands.waggle("replay", stored, "--seed", "1", "--trace", code=1).stdout
         self.assertEqual(trace.count("# n0 p1 LOG mine error: cannot store that"), int(told[2]))
 
     @pytest.mark.details
@@ -42,20 +46,20 @@ class Words(Bench):
             ("mode: fails, in: open", "its open call has been failing since the start"),
             ("mode: pending, nth: 9, times: 1, value: 2", "has not completed record 9 "),
         ):
-            scenario = self.scenario(f"type: faulty, args: {{ {args} }}")
-            self.assertIn(words, self.waggle(1, "replay", scenario, "--seed", "1").stdout)
+            scenario = short_scenario(f"type: faulty, args: {{ {args} }}")
+            self.assertIn(words, commands.waggle("replay", scenario, "--seed", "1", code=1).stdout)
 
     def test_last_words_outlive_a_crash(self):
         for keys in ("isolate: none", "isolate: process"):
-            run = self.json(1, "run", self.with_bug("last_words", keys), "--seed", "1")["runs"][0]
+            run = commands.run_result(self.with_bug("last_words", keys), code=1)
             self.assertEqual(run["logs"][-1]["text"], 'got "50" \ufffd')
             self.assertEqual(run["logs"][-1]["at_ns"], run["violations"][0]["at_ns"])
 
     def test_an_error_outlives_chatter_which_changes_no_hash(self):
-        run = self.json(0, "replay", self.with_bug("chatty"), "--seed", "1")["runs"][0]
+        run = commands.report("replay", self.with_bug("chatty"), "--seed", "1")["runs"][0]
         self.assertEqual(run["logs"][0]["level"], "error")
         self.assertEqual(len(run["logs"]) + run["logs_dropped"], run["records"]["exported"])
-        quiet = self.json(0, "replay", self.with_bug("none"), "--seed", "1")["runs"][0]
+        quiet = commands.report("replay", self.with_bug("none"), "--seed", "1")["runs"][0]
         self.assertEqual(run["hash"], quiet["hash"])
 
     def test_what_is_no_record_is_refused_at_its_place(self):
@@ -65,15 +69,15 @@ class Words(Bench):
             ('{"valueType": "JOB"}', "valueType and intent are required"),
             ('{"valueType": "JOB", "intent": 0, "value": {"type": 1}}', "type must be a string"),
         ):
-            scenario = self.scenario("type: recorder", f"records: [{{ json: '{record}' }}]")
-            said = self.waggle(2, "check", scenario).stderr
+            scenario = short_scenario("type: recorder", f"records: [{{ json: '{record}' }}]")
+            said = commands.waggle("check", scenario, code=2).stderr
             self.assertRegex(said, rf"s\.yaml:6:\d+: .*records\[0\]\.json: .*{complaint}")
 
 
-class Until(Bench):
+class Until(unittest.TestCase):
     def replay(self, code, *words):
-        scenario = self.scenario("type: faulty, args: { mode: loses, nth: 50 }")
-        return self.waggle(code, "replay", scenario, "--seed", "1", "--trace", *words)
+        scenario = short_scenario("type: faulty, args: { mode: loses, nth: 50 }")
+        return commands.waggle("replay", scenario, "--seed", "1", "--trace", *words, code=code)
 
     @pytest.mark.details
     def test_it_stops_there_and_is_the_same_run_up_to_there(self):
@@ -98,18 +102,18 @@ class Until(Bench):
             self.assertIn("--until takes", self.replay(2, "--until", where).stderr)
 
 
-class Reports(Bench):
+class Reports(unittest.TestCase):
     def replay(self, code, name, *words, skips=False):
         folder = cases.OWN_DATA / "reported-exporters" / name
         source = (folder / "exporter.c").read_text()
         not_a_job = "if (r->value_type != JOB) {"
         if skips:
             source = source.replace(not_a_job, not_a_job + "m->host->skip(m->ctx, r->position);")
-        copy = self.folder / f"{skips}.c"
+        copy = Path.cwd() / f"{skips}.c"
         copy.write_text(source)
-        shutil.copyfile(built(copy), self.folder / "libmine.so")
-        shutil.copyfile(folder / "scenario.yaml", self.folder / "s.yaml")
-        return self.waggle(code, "replay", "s.yaml", "--seed", "1", *words).stdout
+        shutil.copyfile(built(copy), Path.cwd() / "libmine.so")
+        shutil.copyfile(folder / "scenario.yaml", Path.cwd() / "s.yaml")
+        return commands.waggle("replay", "s.yaml", "--seed", "1", *words, code=code).stdout
 
     @pytest.mark.slow
     def test_own_skip_is_green_with_the_call_and_red_in_silence(self):

@@ -5,14 +5,12 @@ waits  its timer waits for a request in progress, as if the two threads shared a
 ticks  a file that gets a byte for each of those timer calls
 """
 
-import json
+import os
 import sys
 import threading
-import urllib.request
-from pathlib import Path
 
-sys.path.append(str(Path(__file__).resolve().parents[1]))
-import host
+sys.path.append(f"{os.path.dirname(os.path.abspath(__file__))}/../sixth_set")
+from batch_host import bulk, host  # type: ignore
 
 
 class Ingester:
@@ -44,13 +42,9 @@ class Ingester:
         lines = []
         for record in batch:
             place = {"_index": "records", "_id": f"{record['partitionId']}-{record['position']}"}
-            lines += [json.dumps({"index": place}), json.dumps(record), ""]
-        body = "\n".join(filter(None, lines)) + "\n"
-        headers = {"Content-Type": "application/x-ndjson"}
-        request = urllib.request.Request(self.args["url"] + "/_bulk", body.encode(), headers)
-        with urllib.request.urlopen(request, timeout=30) as response:
-            if json.load(response)["errors"]:
-                raise OSError("an item has failed")
+            lines += [{"index": place}, record]
+        if bulk(self.args["url"], lines)["errors"]:
+            raise OSError("an item has failed")
 
     def export(self, call):
         self.pending.append(call.given["record"])

@@ -1,8 +1,10 @@
 """Creates an empty file for each record of one value type, and silently ignores all others."""
 
-import json
 import os
 import sys
+
+sys.path.append(os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
+import host
 
 
 def store(folder, record):
@@ -15,15 +17,18 @@ def store(folder, record):
 
 
 args: dict[str, str] = {}
-for line in sys.stdin:
-    call = json.loads(line)
-    args = call.get("args", args)
-    response = {"call": call["call"], "result": "ok"}
-    if call["do"] == "export":
-        try:
-            if call["record"]["valueType"] == args["valueType"]:
-                store(args["folder"], call["record"])
-            response["actions"] = [{"do": "ack", "position": call["record"]["position"]}]
-        except OSError as error:
-            response |= {"result": "retry", "reason": str(error)}
-    print(json.dumps(response), flush=True)
+
+
+def respond(call):
+    args.update(call.get("args", {}))
+    if call["do"] != "export":
+        return []
+    try:
+        if call["record"]["valueType"] == args["valueType"]:
+            store(args["folder"], call["record"])
+    except OSError as error:
+        return {"result": "retry", "reason": str(error)}
+    return [{"do": "ack", "position": call["record"]["position"]}]
+
+
+host.serve_calls(respond)

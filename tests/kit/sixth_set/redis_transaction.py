@@ -1,7 +1,11 @@
 """A Redis client that starts much faster than the usual library."""
 
-import socket
-from urllib.parse import unquote, urlsplit
+import os
+import sys
+from contextlib import closing
+
+sys.path.append(f"{os.path.dirname(os.path.abspath(__file__))}/../../lib")
+from lean import Stream, Url  # type: ignore
 
 
 def encode(command):
@@ -20,11 +24,10 @@ def read(replies):
 
 def execute(url, *commands):
     """Sends one transaction on a new connection. Its replies must have no line breaks or nulls."""
-    server = urlsplit(url)
-    login = [unquote(word) for word in (server.username, server.password) if word]
+    server = Url(url)
+    login = [word for word in (server.user, server.password) if word]
     commands = [["AUTH", *login]] * bool(login) + [["MULTI"], *commands, ["EXEC"]]
-    with socket.create_connection((server.hostname, server.port), 10) as connection:
+    with closing(Stream(server.host, server.port, 10)) as connection:
         connection.sendall(b"".join(map(encode, commands)))
-        with connection.makefile("rb") as replies:
-            *_, results = (read(replies) for _ in commands)
+        *_, results = (read(connection) for _ in commands)
     return results

@@ -5,6 +5,7 @@ Select rows with `-k CASE`. WAGGLE_TABLE_SEED varies the seed."""
 import json
 import os
 import re
+import unittest
 from pathlib import Path
 from typing import NamedTuple
 
@@ -12,9 +13,7 @@ import cases
 import commands
 import followed_record
 import pytest
-import small_cluster
 import table_targets as targets
-from bench import VERDICT_ONLY, Bench
 
 
 class Row(NamedTuple):
@@ -30,7 +29,8 @@ ROWS = [Row(*line.split("\t")) for line in LINES if not line.startswith("#")]
 SEED = os.environ.get("WAGGLE_TABLE_SEED", "1")
 # `script/search card-table` also shrinks each failure, tries more fault points, and checks that
 # `steady` does not find the defect.
-OPTIONS = () if cases.CAMPAIGN else (*VERDICT_ONLY, "-j", 1)
+VERDICT_ONLY = ("--shrink", "off", "--no-code-coverage", "-j", 1)
+OPTIONS = () if cases.CAMPAIGN else VERDICT_ONLY
 STEADY = ["steady"] if cases.CAMPAIGN else []
 SAMPLED = [] if cases.CAMPAIGN else ["--quick"]
 # The exporters of these targets take the argument `valueTypes`. Most cases need no particular
@@ -43,21 +43,26 @@ JOBS: dict[str, object] = {"valueTypes": ["JOB"]}
 SMALL_BATCHES = JOBS | {"batch": 5}
 ARGS_OF_TARGETS = dict.fromkeys(("redis", "redis-streams", "search", "searching"), JOBS)
 ARGS_OF_TARGETS |= {"table": SMALL_BATCHES, "position-table": {"types": ["JOB"]}}
+ARGS_OF_TARGETS |= {"projection": {"types": ["JOB", "PROCESS_INSTANCE_CREATION"]}}
+ARGS_OF_TARGETS |= {"java-files": {"onlyJobs": True}}
 ARGS_OF_CASES = dict.fromkeys(("steady", "burst"), SMALL_BATCHES)
 # These cases or their defects need other types, or many records.
 NEED_ALL_TYPES = {"disable-and-enable", "every-element", "rejections"}
 NEED_ALL_TYPES |= {"every-type", "unknown-type", "mixed-histories", "many-partitions"}
 NEED_ALL_TYPES |= {"clock-jumps", "new-partition", "long-outage"}
-# The correct exporter must accept the generated values in every type.
-PASS_WITH_ALL_TYPES = NEED_ALL_TYPES | {"content", "odd-texts", "long-texts", "odd-keys"}
-PASS_WITH_ALL_TYPES |= {"odd-numbers", "mixed-values", "steady"}
+# The correct exporter must accept the generated values in every type. `mixed-values` has the inputs
+# of the other cases about values.
+PASS_WITH_ALL_TYPES = NEED_ALL_TYPES | {"mixed-values", "odd-numbers"}
 # The fault points of --quick miss their defects, or find another violation first.
 NEED_ALL_POINTS = {"each-request-kill", "each-short-write", "each-file-kill"}
 # They are not tested without `sink.state`, although their defects violate another invariant.
 NEED_STATE = {"concurrency"}
-# A pass with `sink.state` includes the checks of a card without it, so only these cases also have
-# a control without it. Together they have most kinds of fault.
-PASS_WITHOUT_STATE = {"mixed-sink-faults", "mixed-restarts", "mixed-operations", "each-reset"}
+# `sink.state` costs several reference runs. In CI, a correct exporter has it where the defect needs
+# it, and in these cases, which together have most kinds of fault.
+PASS_WITH_STATE = {"mixed-sink-faults", "mixed-restarts", "mixed-operations", "each-reset"}
+# Defects that a case finds besides that of its row.
+SCRIPT_LOST = Row("each-db-shutdown", "redis", "loads-script-once", "liveness")
+SUMMARIES = Row("batch-ends", "search", "summarizes-batches", "")
 FAILED_CARDS: dict[tuple[Row, ...], dict] = {}
 
 
@@ -84,9 +89,9 @@ def rows_with_the_defect_of(row):
     return tuple(each for each in ROWS if (each.target, each.defect) == (row.target, row.defect))
 
 
-class Completeness(Bench):
+class Completeness(unittest.TestCase):
     def test_the_table_has_one_row_for_each_case(self):
-        listing = self.waggle(2, "test", "recorder", "--only", "?").stderr
+        listing = commands.waggle("test", "recorder", "--only", "?", code=2).stderr
         names = re.findall(r"[\w-]+", listing.split("The cases are:")[1])
         self.assertGreaterEqual(len(names), 94)
         names.remove("arguments")  # it needs an option; see generator_suite.py
@@ -97,25 +102,25 @@ class Completeness(Bench):
 
 
 @pytest.mark.slow
-class Table(Bench):
+class Table(unittest.TestCase):
     def marks(self, row, defect, *others, options=(), args=(), state=True):
         target = targets.scenario(row.target, defect)
         (exporter,) = target["exporters"]
         exporter["args"].update(args)
-        if not state:  # it costs several reference runs
+        if not state:
             exporter["sink"].pop("state", None)
-        (self.folder / "target.yaml").write_text(small_cluster.stated(json.dumps(target)))
+        commands.write_scenario(target, "target.yaml")
         words = ["--only", ",".join([*STEADY, row.case, *others]), "--seed", SEED, *options]
         if "path" in exporter and defect != "none" and not cases.CAMPAIGN:
             words += ["--leaks", "ignore"]  # LeakSanitizer is slow, and no C defect is a leak
-        backlog = 500 if row.target == "topic" and not cases.CAMPAIGN else 2000
+        is_small = (row.target == "topic" or defect == "keeps-every-record") and not cases.CAMPAIGN
+        backlog = 500 if is_small else 2000
         words += ["--max-backlog", backlog, "--format", "json", *OPTIONS]
-        done = self.waggle(None, "test", "target.yaml", *words)
-        self.assertIn(done.returncode, (0, 1, 4), done.stderr)
+        done = commands.waggle("test", "target.yaml", *words, code=(0, 1, 4))
         marks = commands.cases_of(json.loads(done.stdout))
         for mark in marks.values():  # while the files of its run exist
             if mark["verdict"] == "failed":
-                mark["doubt"] = followed_record.doubt(mark, self.folder, exporter["sink"])
+                mark["doubt"] = followed_record.doubt(mark, Path.cwd(), exporter["sink"])
         return marks
 
     def fails(self, row):
@@ -136,16 +141,13 @@ class Table(Bench):
             self.assertEqual(steady["verdict"], "failed" if row.always else "passed", steady)
 
     def passes(self, *rows):
-        """The rows have the same exporter. It also gets the arguments of each row's defect."""
+        """The rows have the same exporter. Cases that need the same settings share a card."""
         cards: dict[tuple[str, bool], list[str]] = {}
         has_state = "state" in targets.scenario(rows[0].target, "none")["exporters"][0]["sink"]
         for row in rows:
-            usual = json.dumps(smaller_args(row, PASS_WITH_ALL_TYPES)), True
-            of_defect = json.dumps(smaller_args(row)), needs_state(row) or not has_state
-            if of_defect[0] == usual[0] and row.case not in PASS_WITHOUT_STATE:
-                of_defect = usual
-            for settings in dict.fromkeys((usual, of_defect)):
-                cards.setdefault(settings, []).append(row.case)
+            args = json.dumps(smaller_args(row, PASS_WITH_ALL_TYPES))
+            state = has_state and (needs_state(row) or row.case in PASS_WITH_STATE)
+            cards.setdefault((args, state), []).append(row.case)
         for (args, state), names in cards.items():
             first = rows[0]._replace(case=names[0])
             settings = {"options": SAMPLED, "args": json.loads(args), "state": state}
@@ -164,9 +166,7 @@ class Table(Bench):
             self.assertEqual("note: " in mark["happened"], defect != "none", mark["happened"])
 
     def test_a_document_for_each_batch_cannot_be_compared(self):
-        row = Row("batch-ends", "search", "summarizes-batches", "")
-        self.passes(row)
-        mark = self.marks(row, row.defect, args=smaller_args(row))[row.case]
+        mark = self.marks(SUMMARIES, SUMMARIES.defect, args=smaller_args(SUMMARIES))["batch-ends"]
         self.assertEqual(mark["verdict"], "skipped", mark["happened"])
         self.assertIn("the same keys in different rows", mark["happened"])
 
@@ -177,10 +177,10 @@ class Table(Bench):
             target = targets.scenario("sqlite", defect)
             target["exporters"][0]["sink"]["state"] = without_keys
             target["exporters"][0]["args"]["selects"] = True  # it omits others on purpose
-            target["exporters"][0]["args"]["valueTypes"] = FEW_TYPES
-            (self.folder / "target.yaml").write_text(small_cluster.stated(json.dumps(target)))
-            words = ["--only", "clock-jumps", *VERDICT_ONLY, "-j", 1]
-            done = self.waggle(code, "test", "target.yaml", *words)
+            target["exporters"][0]["args"] |= JOBS
+            commands.write_scenario(target, "target.yaml")
+            words = ["--only", "clock-jumps", *VERDICT_ONLY]
+            done = commands.waggle("test", "target.yaml", *words, code=code)
         self.assertIn("ack-soundness (blame: plugin)", done.stdout)
 
     def test_a_state_alone_shows_what_is_dropped_for_its_timestamp(self):
@@ -188,9 +188,9 @@ class Table(Bench):
             target = targets.scenario("sqlite", defect)
             del target["exporters"][0]["sink"]["contents"]
             target["exporters"][0]["args"] |= JOBS
-            (self.folder / "target.yaml").write_text(small_cluster.stated(json.dumps(target)))
-            words = ["--only", "clock-jumps", *VERDICT_ONLY, "-j", 1]
-            done = self.waggle(code, "test", "target.yaml", *words)
+            commands.write_scenario(target, "target.yaml")
+            words = ["--only", "clock-jumps", *VERDICT_ONLY]
+            done = commands.waggle("test", "target.yaml", *words, code=code)
         self.assertIn("are stored only if timestamps rise", done.stdout)
 
     def test_a_database_that_was_not_synced_is_said_to_be_so(self):
@@ -201,18 +201,16 @@ class Table(Bench):
         self.assertIn("synchronous = EXTRA", mark["advice"])
 
     def test_redis_loses_its_scripts_in_a_shutdown(self):
-        row = Row("each-db-shutdown", "redis", "loads-script-once", "liveness")
-        self.fails(row)
-        self.passes(row)
+        self.fails(SCRIPT_LOST)
 
     @pytest.mark.costly
     @pytest.mark.details
     def test_a_rare_statement_meets_an_error_even_with_few_fault_points(self):
         target = targets.scenario("postgres", "ignores-error-of-rare-statement")
         target["exporters"][0]["args"]["valueTypes"] = FEW_TYPES
-        (self.folder / "target.yaml").write_text(small_cluster.stated(json.dumps(target)))
+        commands.write_scenario(target, "target.yaml")
         words = ["--only", "each-db-error", "--quick", "--fail-fast", "--seed", SEED, *OPTIONS]
-        done = self.waggle(1, "test", "target.yaml", *words)
+        done = commands.waggle("test", "target.yaml", *words, code=1)
         self.assertRegex(done.stdout, r"FAILED +each-db-error: .*\n(.*\n)*.*ack-soundness")
 
 
@@ -223,4 +221,6 @@ def add_test(name, check, *rows):
 for each in ROWS:
     add_test(each.case, Table.fails, each)
 for name in targets.TARGETS:  # the cases of one card share their fault-free runs
-    add_test(name, Table.passes, *(row for row in ROWS if row.target == name))
+    add_test(
+        name, Table.passes, *(row for row in (*ROWS, SCRIPT_LOST, SUMMARIES) if row.target == name)
+    )

@@ -1,8 +1,9 @@
 """The life cycle that the exporters of this folder share. The argument `defect` switches on one
 mistake; without it, they are correct. The argument `valueTypes` narrows their filter, and `batch`
-is the number of records in a full batch."""
+is the number of records in a full batch.
 
-import json
+A card starts them dozens of times, so they import little (see lib/lean.py)."""
+
 import os
 import sys
 
@@ -26,7 +27,7 @@ class Batching:
         self.flushed_at = self.record_at = call.given["now"]
         self.last = None
         if self.defect == "misreads-metadata" and call.given["metadata"]:
-            json.loads(call.given["metadata"])
+            host.loads(call.given["metadata"])
         self.connect()
         if self.defect != "no-timer":
             call.do("schedule", timer=1, delayNs=host.SECOND)
@@ -102,6 +103,6 @@ class Batching:
 
     def acknowledge(self, call):
         progress = {"position": max(self.pending)}
-        text = str(progress) if self.defect == "misreads-metadata" else json.dumps(progress)
+        text = str(progress) if self.defect == "misreads-metadata" else host.dumps(progress)
         call.do("ack", position=max(self.pending), metadata=text)
         self.pending, self.failures, self.flushed_at = {}, 0, call.given["now"]

@@ -1,10 +1,9 @@
 """Keeps each record, and the latest position of each key, in two Redis hashes."""
 
-import hashlib
-import json
-import socket
+import _sha1  # type: ignore
 
 from batching import Batching, host
+from lean import Stream, dumps  # type: ignore
 
 # Arguments: whether to compare positions, whether to reject repeats, and then the ID, document, key
 # and position of each record.
@@ -37,11 +36,9 @@ class Hashes(Batching):
         parts = [f"*{len(words)}\r\n"] + [f"${len(word.encode())}\r\n{word}\r\n" for word in words]
         try:
             if not self.connection:
-                address = (self.args["host"], int(self.args["port"]))
-                self.connection = socket.create_connection(address, 0.3)
-                self.connection.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
+                self.connection = Stream(self.args["host"], self.args["port"], 0.3)
             self.connection.sendall("".join(parts).encode())
-            reply = self.connection.recv(4096)
+            reply = self.connection.readline()
             if not reply.startswith(b":"):
                 raise ConnectionError(f"unexpected reply {reply!r}")
             return int(reply[1:])
@@ -86,14 +83,14 @@ class Hashes(Batching):
         words = ["always" if self.defect == "overwrites-newer" else "newer"]
         words.append("unique" if self.defect == "resumes-only-in-open" else "ignore")
         for record in records:
-            words += [f"{self.partition}-{record['position']}", json.dumps(record)]
+            words += [f"{self.partition}-{record['position']}", dumps(record)]
             words += [f"{self.partition}-{record['key']}", str(record["position"])]
         self.run_script(*position, *words)
 
     def run_script(self, *words):
         if self.has_loaded:
             try:
-                self.command("EVALSHA", hashlib.sha1(SCRIPT.encode()).hexdigest(), *words)
+                self.command("EVALSHA", _sha1.sha1(SCRIPT.encode()).hexdigest(), *words)
                 return
             except ConnectionError as error:
                 if "NOSCRIPT" not in str(error) or self.defect == "loads-script-once":

@@ -1,11 +1,9 @@
 """Posts batches to a simulated topic, table or search engine; the command line says which."""
 
-import http.client
-import json
 import sys
-from urllib.parse import urlsplit
 
 from batching import Batching, host
+from lean import Stream, Url, dumps, loads  # type: ignore
 
 LAYOUT = {"mappings": {"dynamic": False}, "settings": {"number_of_shards": 8}}
 TEMPLATE = {"index_patterns": ["records"], "template": LAYOUT}
@@ -17,8 +15,34 @@ class StatusError(OSError):
         self.status = status
 
 
+def parse(body):
+    if not body.startswith(b"{"):
+        raise ValueError("the response is not a JSON object")
+    return loads(body)
+
+
+def read_response(stream):
+    """The status, the body, and whether the server will close the connection."""
+    first = stream.readline()
+    if not first:
+        raise ConnectionResetError("the server closed the connection without a response")
+    version, status, *_ = first.split()
+    headers = {}
+    while (line := stream.readline()) != b"\r\n":
+        name, value = line.lower().split(b":", 1)
+        headers[name] = value.strip()
+    length = int(headers.get(b"content-length", 0 if status == b"204" else -1))
+    if not version.startswith(b"HTTP/1.") or length < 0:
+        raise ValueError("the response is malformed")
+    body = stream.read(length)
+    if len(body) < length:
+        raise ValueError("the response is truncated")
+    return int(status), body, headers.get(b"connection") == b"close"
+
+
 class Poster(Batching):
     connection = None
+    has_given_up = False
     rejected = ()
 
     def export(self, call):
@@ -35,27 +59,28 @@ class Poster(Batching):
             self.connection = None
 
     def request(self, method, path, documents=()):
-        timeout = None if self.defect == "no-timeout" else 1
-        address = urlsplit(self.args["url"]).netloc
-        self.connection = self.connection or http.client.HTTPConnection(address, timeout=timeout)
-        body = "".join(json.dumps(each) + "\n" for each in documents)
+        if self.has_given_up:
+            raise OSError("not connected")
+        url, was_connected = Url(self.args["url"]), self.connection is not None
+        body = "".join(dumps(each) + "\n" for each in documents)
         kind = "application/x-ndjson" if len(documents) > 1 else "application/json"
+        head = f"{method} {path} HTTP/1.1\r\nHost: {url.host}:{url.port}\r\n"
+        head += f"Content-Type: {kind}\r\nContent-Length: {len(body)}\r\n\r\n"
+        timeout = None if self.defect == "no-timeout" else 1
         try:
-            if self.defect == "never-reconnects" and self.connection.sock:
-                self.connection.auto_open = False
-            self.connection.request(method, path, body.encode(), {"Content-Type": kind})
-            response = self.connection.getresponse()
-            text = response.read()
-        except (OSError, http.client.HTTPException):
-            if self.defect == "never-reconnects":
-                self.connection.close()
-            else:
-                self.disconnect()
+            self.connection = self.connection or Stream(url.host, url.port, timeout)
+            self.connection.sendall((head + body).encode())
+            status, text, is_closing = read_response(self.connection)
+        except OSError, ValueError:
+            self.has_given_up = self.defect == "never-reconnects" and was_connected
+            self.disconnect()
             raise
+        if is_closing:
+            self.disconnect()
         if self.defect == "drops-on-html" and text.startswith(b"<"):
             return text  # only an error in JSON is recognised
-        if response.status >= 300:
-            raise StatusError(response.status)
+        if status >= 300:
+            raise StatusError(status)
         return text
 
     def is_permanent(self, status):
@@ -104,7 +129,7 @@ class Indexer(Poster):
             self.stored = self.find_stored()
 
     def put_template(self):
-        response = json.loads(self.request("PUT", "/_index_template/records", [TEMPLATE]))
+        response = parse(self.request("PUT", "/_index_template/records", [TEMPLATE]))
         if not response["acknowledged"]:
             raise OSError("the template was not acknowledged")
         self.has_schema = True
@@ -112,7 +137,7 @@ class Indexer(Poster):
     def find_stored(self):
         query = {"size": 10000, "_source": ["position"], "query": {"match_all": {}}}
         try:
-            hits = json.loads(self.request("POST", "/records/_search", [query]))["hits"]["hits"]
+            hits = parse(self.request("POST", "/records/_search", [query]))["hits"]["hits"]
         except StatusError as error:
             if error.status != 404:
                 raise
@@ -144,8 +169,8 @@ class Indexer(Poster):
         if not lines:
             return
         try:
-            items = json.loads(self.request("POST", "/_bulk", lines))["items"]
-        except (http.client.IncompleteRead, ValueError):
+            items = parse(self.request("POST", "/_bulk", lines))["items"]
+        except ValueError:
             if self.defect != "unreadable-means-stored":
                 raise
             items = []

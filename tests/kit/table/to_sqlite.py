@@ -1,9 +1,9 @@
 """Keeps each record, the latest position of each key, and a count for each intent in SQLite."""
 
-import datetime
-import json
+import _sqlite3 as sqlite3
 import os
-import sqlite3
+lazy import datetime
+lazy import json
 
 from batching import Batching, host
 
@@ -139,7 +139,7 @@ class Database(Batching):
         self.newest = record["timestamp"]
         if self.args.get("selects") and record["valueType"] == "JOB" and record["key"] % 3 == 0:
             return
-        text = json.dumps(record)
+        text = host.dumps(record)
         if self.defect == "keys-as-doubles":
             text = json.dumps(json.loads(text, parse_int=as_double))
         row = (self.identify(record), text)

@@ -1,11 +1,12 @@
 /* A correct exporter as a program, which is held up at its first record in the way that its
- * argument names. Some write a number to the file that follows. */
+ * argument names. One writes a number to the file that follows. */
 #define _DEFAULT_SOURCE
 #include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/resource.h>
+#include <time.h>
 #include <unistd.h>
 
 static void write_number(const char *path, long number) {
@@ -16,11 +17,24 @@ static void write_number(const char *path, long number) {
     }
 }
 
+static void stop_for_two_seconds() {
+    timer_t timer;
+    struct sigevent event = {.sigev_notify = SIGEV_SIGNAL, .sigev_signo = SIGCONT};
+    struct itimerspec times = {.it_value.tv_sec = 2, .it_interval.tv_sec = 2};
+    if (timer_create(CLOCK_MONOTONIC, &event, &timer) != 0 ||
+        timer_settime(timer, 0, &times, nullptr) != 0) {
+        abort();
+    }
+    raise(SIGSTOP);
+    timer_delete(timer);
+}
+
 static void halt(const char *how, const char *path) {
     struct rlimit files;
     if (strcmp(how, "stops") == 0) {
-        write_number(path, getpid());
         raise(SIGSTOP);
+    } else if (strcmp(how, "stops-for-a-while") == 0) {
+        stop_for_two_seconds();
     } else if (strcmp(how, "sleeps") == 0) {
         pause();
     } else if (strcmp(how, "is-killed") == 0) {

@@ -3,14 +3,12 @@
 import json
 import os
 import resource
-import signal
 import subprocess
-import time
 from pathlib import Path
 
 import built
 import pytest
-from commands import must, waggle
+from commands import must, waggle, write_scenario
 
 ONE_BROKER = {"preset": "small", "brokers": 1, "replicationFactor": 1}
 # As a thread that waits for a disk or a processor, the parent of vfork neither runs nor sleeps.
@@ -43,14 +41,12 @@ def plugin(statements):
 
 def run_words(exporter, *options, cluster=ONE_BROKER):
     scenario = {
-        "apiVersion": "waggle/v1alpha1",
-        "name": "s",
         "cluster": cluster,
         "workload": [{"process": "one-task", "rate": "5/s", "until": "1s"}],
         "exporters": [{"id": "mine", **exporter}],
         "verify": "brief",
     }
-    Path("s.yaml").write_text(json.dumps(scenario))
+    write_scenario(scenario, small=False)
     return ["run", "s.yaml", "--seed", "1", "-j1", "--out", "out", *options]
 
 
@@ -84,6 +80,7 @@ def test_a_killed_program_is_an_error(halting, script):
     assert finding_of(run_words(program(*script, halting, "aborts"))) == "plugin-crash"
 
 
+@pytest.mark.slow
 def test_a_killed_shared_object_is_an_error():
     path = plugin("raise(SIGKILL);")
     for isolate, victim in ("none", "the worker"), ("process", "an exporter's process"):
@@ -114,6 +111,7 @@ def test_a_plugin_that_closes_the_pipes_of_its_worker_is_still_blamed():
 # --- limits of the system
 
 
+@pytest.mark.slow
 def test_the_limit_on_open_files_is_raised_for_waggle_only(halting, folder):
     exporter = program(halting, "tells-limit", folder / "limit")
     words = run_words(exporter, cluster=ONE_BROKER | {"partitions": 12})
@@ -123,7 +121,7 @@ def test_the_limit_on_open_files_is_raised_for_waggle_only(halting, folder):
 
 
 def test_the_limit_on_file_size_is_named():
-    writes = "long fd = syscall(SYS_memfd_create, \"\", 0); ftruncate(fd, 1 << 30);"
+    writes = 'long fd = syscall(SYS_memfd_create, "", 0); ftruncate(fd, 1 << 30);'
     words = run_words({"path": plugin(writes)})
     assert "ulimit -f" in error_of(words, preexec_fn=limit(resource.RLIMIT_FSIZE, 1 << 24))
     waggle(*run_words({"type": "recorder"}))
@@ -144,21 +142,15 @@ def test_a_search_writes_its_report_although_nobody_reads_its_output():
 
 
 @pytest.mark.slow
-def test_time_without_a_processor_is_no_hang(halting, folder):
-    words = run_words(program(halting, "stops", folder / "pid"), "--run-timeout", "1s")
-    with subprocess.Popen([built.WAGGLE, *words]) as sweep:
-        while sweep.poll() is None and not Path("pid").exists():
-            time.sleep(0.01)
-        time.sleep(2)
-        assert sweep.poll() is None
-        os.kill(int(Path("pid").read_text()), signal.SIGCONT)
-    assert sweep.returncode == 0
+def test_time_without_a_processor_is_no_hang(halting):
+    """The program itself stays stopped for twice the limit."""
+    waggle(*run_words(program(halting, "stops-for-a-while"), "--run-timeout", "1s"))
     assert finding_of(run_words(program(halting, "sleeps"), "--run-timeout", "1s")) == "plugin-hang"
 
 
 @pytest.mark.slow
-def test_a_run_that_never_gets_a_processor_is_an_error(halting, folder):
-    words = run_words(program(halting, "stops", folder / "pid"), "--run-timeout", "1s")
+def test_a_run_that_never_gets_a_processor_is_an_error(halting):
+    words = run_words(program(halting, "stops"), "--run-timeout", "1s")
     assert "the machine is too busy, or a process was stopped" in error_of(words)
 
 

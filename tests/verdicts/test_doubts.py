@@ -4,6 +4,7 @@ examples.tsv names them, and conftest.py checks that they still are what it says
 those that no other test provides."""
 
 import ast
+import functools
 import json
 import re
 import sys
@@ -23,6 +24,7 @@ LISTED = {"contents": f"cut -d' ' -f1,2 {FILE}"}
 POWER_LOSS = {"faults": [{"at": "2s", "fault": "cluster.powerLoss", "for": "1s"}]}
 
 
+@functools.cache
 def functions_in(path):
     tree = ast.parse((built.ROOT / path).read_text())
     return {node.name: node for node in ast.walk(tree) if isinstance(node, ast.FunctionDef)}
@@ -45,15 +47,17 @@ def run(*words, code=0, **keys):
 def lines(sink, **args):
     command = [sys.executable, "-IS", str(Path(__file__).with_name("lines.py"))]
     exporter = {"id": "mine", "type": "stdio", "command": command, "sink": sink}
-    load = {"process": "one-task", "rate": "2/s", "until": "4s"}
+    load = {"process": "one-task", "rate": "1/s", "until": "4s"}
     return {"exporters": [exporter | {"args": {"file": FILE} | args}], "workload": [load]}
 
 
+@pytest.mark.slow
 def test_an_unseen_sink_is_a_gap_until_it_is_listed():
     assert doubt_rows.REMEDIES["unseen-sink"] in run(**lines({}), code=4)
     assert "nothing lost" in run(**lines(LISTED))
 
 
+@pytest.mark.slow
 def test_a_state_that_varies_is_a_gap_although_its_records_are_listed():
     sink = LISTED | {"state": f"cut -d' ' -f3 {FILE}"}
     assert doubt_rows.REMEDIES["state-varies"] in run(**lines(sink, salt=True), code=4)
@@ -61,6 +65,7 @@ def test_a_state_that_varies_is_a_gap_although_its_records_are_listed():
     run(**lines(sink, salt=True))
 
 
+@pytest.mark.slow
 def test_a_state_that_is_never_emptied_is_a_gap_although_its_records_are_listed(folder):
     sink = {"contents": f"cat {folder}/lines", "state": f"sort -u {folder}/lines"}
     said = run(**lines(sink, file=f"{folder}/lines"), code=4)
@@ -68,11 +73,13 @@ def test_a_state_that_is_never_emptied_is_a_gap_although_its_records_are_listed(
     run(**lines(sink | {"clear": f"rm -f {folder}/lines"}, file=f"{folder}/lines"))
 
 
+@pytest.mark.slow
 def test_a_state_that_matches_stands_for_the_lost_records():
     said = run(**lines({"state": f"sort -u {FILE}"}), faults=[KILL])
     assert "the sink matches a run without faults" in said and "is unknown" not in said
 
 
+@pytest.mark.slow
 def test_a_power_loss_that_cannot_reach_the_files_is_a_gap(folder):
     sink = {"contents": f"cat {folder}/lines", "clear": f"rm -f {folder}/lines"}
     said = run(**lines(sink, file=f"{folder}/lines"), **POWER_LOSS, code=4)
@@ -81,6 +88,7 @@ def test_a_power_loss_that_cannot_reach_the_files_is_a_gap(folder):
     run(**lines(LISTED), **POWER_LOSS)
 
 
+@pytest.mark.slow
 def test_memory_that_was_not_measured_is_a_gap():
     assert doubt_rows.REMEDIES["unknown-growth"] in run(**lines(LISTED), leaks="check", code=4)
     run(**lines(LISTED))
@@ -114,6 +122,7 @@ def write_inputs(*names):
         Path(name).write_text(f"waggle-life 1\nrecord {json.dumps(record)}\n")
 
 
+@pytest.mark.slow
 def test_a_replay_leaves_out_subfolders(plugin):
     write_inputs("corpus/a", "corpus/more/b")
     assert "subfolder" in waggle("fuzz", plugin, "--replay", "corpus", code=4).stdout
@@ -149,6 +158,7 @@ def test_a_card_has_the_gaps_of_the_users_scenario():
     card()
 
 
+@pytest.mark.slow
 def test_a_card_needs_only_the_checks_of_its_cases(folder):
     sink = {"contents": f"cat {folder}/lines", "state": f"sort -u {folder}/lines"}
     words = "--only", "steady", "-j1", "--no-code-coverage"

@@ -10,35 +10,31 @@ from pathlib import Path
 
 import built
 import pytest
-from commands import execute, waggle
+from commands import execute, waggle, write_scenario
 from verdict_paths import answer
 
 BAD_INPUT = 3  # the status of a run whose set-up was rejected
 KILL = {"at": "1s", "fault": "broker.kill", "target": "all", "for": "1s"}
-# The template, but it says when it has got a record, and never answers.
-WAITING = """import json, pathlib, runpy, sys, time
-loads = json.loads
-def wait_for_ever(line):
-    if isinstance(line, bytes) and b'"record"' in line:
-        pathlib.Path(sys.argv[2]).touch()
-        time.sleep(60)
-    return loads(line)
-json.loads = wait_for_ever
-runpy.run_path(sys.argv[1], run_name="__main__")
+# It says when it has got a record, and never answers.
+WAITING = f"""import pathlib, signal, sys
+sys.path.append("{built.ROOT}/tests/kit")
+import host
+def respond(call):
+    if "record" in call:
+        pathlib.Path(sys.argv[1]).touch()
+        signal.pause()
+host.serve_calls(respond)
 """
 
 
 def scenario(name="tiny", **keys):
     usual = {
-        "apiVersion": "waggle/v1alpha1",
-        "name": name,
         "cluster": {"preset": "small", "brokers": 1, "replicationFactor": 1},
         "workload": [{"process": "one-task", "rate": "5/s", "until": "4s"}],
         "exporters": [{"id": "mine", "type": "recorder"}],
         "verify": "brief",
     }
-    Path(f"{name}.yaml").write_text(json.dumps(usual | keys))
-    return f"{name}.yaml"
+    return str(write_scenario(usual | keys, f"{name}.yaml", small=False))
 
 
 def failing_scenario(name="lossy"):
@@ -54,30 +50,28 @@ def as_if_killed(folder, runs):
         Path(folder, name).write_text("".join(lines[:runs]))
 
 
-@pytest.mark.parametrize("runs", [0, 3])
-def test_a_killed_sweep_is_incomplete(runs):
-    for folder in "whole", "killed":
-        waggle("run", scenario(), "--seeds", 120, "--out", folder)
-    as_if_killed("killed", runs)
-    if runs == 0:
-        Path("killed/results.ndjson").write_text("")
-        assert waggle("report", "killed", "--out", "-", code=(2, 4)).stderr
-        return
+def test_a_killed_sweep_is_incomplete():
+    waggle("run", scenario(), "--seeds", 10, "--out", "whole")
+    for folder, runs in ("killed", 3), ("empty", 0):
+        shutil.copytree("whole", folder)
+        as_if_killed(folder, runs)
+    assert waggle("report", "empty", "--out", "-", code=(2, 4)).stderr
     page = waggle("report", "killed", "--out", "-", code=4).stdout
-    assert "<title>INCOMPLETE" in page and "117 runs were skipped" in page.replace("\xa0", " ")
+    assert "<title>INCOMPLETE" in page and "7 runs were skipped" in page.replace("\xa0", " ")
     for second in "killed", "killed/results.ndjson":
-        assert "117 runs were skipped" in waggle("diff", "whole", second, code=4).stdout
+        assert "7 runs were skipped" in waggle("diff", "whole", second, code=4).stdout
     waggle("diff", "whole", "killed", "--require-complete", code=1)
     waggle("report", "whole", "--out", "-")
 
 
 def test_a_killed_shard_is_incomplete():
-    waggle("run", scenario(), "--seeds", 20, "--shard", "1/2", "--out", "shard")
+    waggle("run", scenario(), "--seeds", 10, "--shard", "1/2", "--out", "shard")
     waggle("report", "shard", "--out", "-")
     as_if_killed("shard", 2)
     waggle("report", "shard", "--out", "-", code=4)
 
 
+@pytest.mark.slow
 def test_runs_that_an_option_skips_are_no_gap():
     words = ["run", scenario(), "--seeds", 1_000_000, "-j1", "--time-budget", "500ms"]
     limited = answer(*words, "--out", "out")
@@ -96,6 +90,7 @@ def test_a_missing_shard_is_no_gap_if_allowed_unless_a_scenario_has_no_run():
     assert sorted((each.code, sorted(each.junit)) for each in answers) == [(0, []), (4, ["error"])]
 
 
+@pytest.mark.slow
 def test_report_exits_as_the_sweep_or_card_did():
     waggle("run", failing_scenario(), "--seed", 1, "--out", "failed", code=1)
     assert "<title>FAILED" in waggle("report", "failed", "--out", "-", code=1).stdout
@@ -105,6 +100,7 @@ def test_report_exits_as_the_sweep_or_card_did():
         waggle("report", mode, "--out", "-", code=code)
 
 
+@pytest.mark.slow
 def test_diff_fails_for_a_new_failing_scenario_and_passes_a_repair():
     waggle("run", scenario(), "--seeds", 2, "--out", "one")
     waggle("run", scenario(), failing_scenario(), "--seeds", 2, "--out", "broken", code=1)
@@ -117,6 +113,7 @@ def test_diff_fails_for_a_new_failing_scenario_and_passes_a_repair():
         waggle("diff", "one", "repaired", *gate)
 
 
+@pytest.mark.slow
 def test_an_old_failure_hides_no_new_one_from_diff():
     limits = [{"that": "figure", "name": name, "max": 1} for name in ("exported", "committed")]
     lossy = [{"id": "mine", "type": "faulty", "args": {"mode": "acks-early", "bulk": {"size": 9}}}]
@@ -185,8 +182,7 @@ def wait_for(condition):
 @pytest.mark.parametrize("victim", ["worker", "exporter"])
 def test_a_kill_during_a_call_blames_nobody(victim):
     Path("waiting.py").write_text(WAITING)
-    template = built.ROOT / "exporters/template/python/exporter.py"
-    command = ["python3", "waiting.py", str(template), str(Path("waits").resolve())]
+    command = ["python3", "waiting.py", str(Path("waits").resolve())]
     file = scenario(exporters=[{"id": "mine", "type": "stdio", "command": command}])
     words = [built.WAGGLE, "run", file, "--seed", "1", "-j1", "--retries", "0"]
     with subprocess.Popen(words, stdout=subprocess.PIPE, text=True) as sweep:
@@ -259,6 +255,7 @@ def test_verify_needs_the_newest_backup(state, hours_ago, code):
     waggle("backup", "verify", 7, "--store", "store")
 
 
+@pytest.mark.slow
 @pytest.mark.no_extra_runs
 @pytest.mark.parametrize(
     ("change", "headline", "code"),

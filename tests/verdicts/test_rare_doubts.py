@@ -67,6 +67,7 @@ def test_a_purge_needs_stored_records():
     run(**keys, steps=[step(3, "purge")])
 
 
+@pytest.mark.slow
 def test_a_listing_must_work_after_a_power_loss():
     index = "${run.folder}/index"
     needs_index = {"contents": f"test -s {index} && {LISTED['contents']}"}
@@ -241,6 +242,7 @@ def test_capacity_does_not_extrapolate_a_log_that_grows_faster_and_faster():
     assert "are large enough" in capacity(workload=crashing("10%"))
 
 
+@pytest.mark.slow
 def test_capacity_needs_documents_to_size_a_search_engine():
     def exporting(events):  # later versions export some events in spite of this setting
         return in_search_engine({"index": {"event": events}}, diskSize="1000GiB")
@@ -250,6 +252,7 @@ def test_capacity_needs_documents_to_size_a_search_engine():
     assert unknown not in capacity(**exporting(True), version="8.7")
 
 
+@pytest.mark.slow
 def test_a_search_whose_faults_never_reach_the_exporter_is_no_pass():
     with socket.create_server(("127.0.0.1", 0)) as unused:
         path = scenario(**lines(LISTED | {"proxy": f"127.0.0.1:{unused.getsockname()[1]}"}))

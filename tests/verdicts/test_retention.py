@@ -28,6 +28,7 @@ def backups(**more):
     return {"backup": {"store": "simulated", "continuous": True, **more}}
 
 
+@pytest.mark.slow
 def test_a_log_that_is_never_compacted_is_a_gap():
     """The slow uploads of a deleted backup go on, and the next backup holds the log meanwhile."""
     path = ROOT / "scenarios/regressions/backup-queued-behind-a-deleted-one.yaml"
@@ -44,6 +45,7 @@ def test_the_backup_that_releases_a_small_segment_follows_the_entries_that_are_k
     assert NOT_CHECKED not in summary(0, cluster=cluster | backups(every="1h"), workload=load)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("off", "on", "reason"),
     [

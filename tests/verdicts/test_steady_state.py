@@ -4,6 +4,7 @@ import json
 from pathlib import Path
 
 import pytest
+from commands import waggle, write_scenario
 from waiting_models import sequence
 
 ONE = {"brokers": 1, "replicationFactor": 1}
@@ -93,10 +94,9 @@ def models():
     Path("user.bpmn").write_text(sequence("work", "user", "last"))
 
 
-def run(waggle, keys, code):
-    scenario = {"apiVersion": "waggle/v1alpha1", "name": "s", "cluster": ONE, "verify": "brief"}
-    scenario |= {"workload": [LOAD], "exporters": [{"id": "a", "type": "recorder"}]}
-    Path("s.yaml").write_text(json.dumps(scenario | keys))
+def run(keys, code):
+    usual = {"cluster": ONE, "verify": "brief", "workload": [LOAD]}
+    write_scenario(usual | {"exporters": [{"id": "a", "type": "recorder"}]} | keys, small=False)
     done = waggle("run", "s.yaml", "--seed", 1, "-j", 1, "--quiet", "--out", "out", code=code)
     return " ".join(done.stdout.split())
 
@@ -107,32 +107,32 @@ def result():
 
 @pytest.mark.no_extra_runs
 @pytest.mark.parametrize("name", GAPS)
-def test_a_short_run_does_not_show_the_steady_state(waggle, name):
+def test_a_short_run_does_not_show_the_steady_state(name):
     words, growing, steady = GAPS[name]
-    assert words in run(waggle, growing, code=4)
-    run(waggle, steady, code=0)
+    assert words in run(growing, code=4)
+    run(steady, code=0)
 
 
 @pytest.mark.no_extra_runs
-def test_a_lasting_pause_is_named_without_a_limit(waggle):
-    assert "no step resumes exporting" in run(waggle, {"steps": [PAUSE]}, code=0)
+def test_a_lasting_pause_is_named_without_a_limit():
+    assert "no step resumes exporting" in run({"steps": [PAUSE]}, code=0)
 
 
 @pytest.mark.no_extra_runs
 @pytest.mark.parametrize(("timer", "seconds"), [("PT1H", 3600), ("PT130S", 130)])
-def test_many_timers_keep_their_pace_after_the_load(waggle, timer, seconds):
+def test_many_timers_keep_their_pace_after_the_load(timer, seconds):
     """After one jump they would all fire at once. Those of 130 s need no jump, but some time."""
     Path("p.bpmn").write_text(sequence(timer, "work"))
     keys = waiting("p.bpmn", rate="2/s", until="150s", variables="0B")
     keys |= {"cluster": ONE | {"exportRate": "300/s"}, **limit("timeUntilStored", "10s")}
-    run(waggle, keys, code=0)
+    run(keys, code=0)
     instances = result()["usage"]["instances"]
     assert instances["endless"] == 0
     assert instances["open_ms"] / instances["started"] == pytest.approx(1000 * seconds, rel=0.02)
 
 
 @pytest.mark.no_extra_runs
-def test_the_load_after_healing_starts_few_instances_of_a_long_process(waggle):
+def test_the_load_after_healing_starts_few_instances_of_a_long_process():
     items = '<zeebe:loopCharacteristics inputCollection="=for i in 1..300 return i"/>'
     loop = (
         '<task id="e1"><multiInstanceLoopCharacteristics isSequential="true">'
@@ -142,6 +142,6 @@ def test_the_load_after_healing_starts_few_instances_of_a_long_process(waggle):
     start, end = model.index("<userTask"), model.index("<endEvent")
     Path("p.bpmn").write_text(model[:start] + loop + model[end:])
     keys = waiting("p.bpmn", until="3s", variables="0B")
-    run(waggle, keys | {"cluster": ONE | {"preset": "small"}, "verify": "full"}, code=0)
+    run(keys | {"cluster": ONE | {"preset": "small"}, "verify": "full"}, code=0)
     counters = result()["counters"]
     assert counters["client.instancesCreated"] < 20

@@ -77,17 +77,31 @@ def reason_to_skip(name, path):
     return None
 
 
-# CI has these rows in the other columns, and these columns in the other rows.
-COSTLY = {
-    paths.junit: ["fault-hits-sometimes", "expected-failure", "loses-everything", "leaks"],
-    paths.fuzz: ["expected-failure", "loses-everything"],
+# A campaign has every cell. CI has a pass, a failure and a gap in the columns that start a JVM or
+# libFuzzer for each cell, and in the one that only repeats `harness` with seeds.
+FEW_ROWS = ("narrow-filter", "stalls", "unused-sink")
+ROWS_IN_CI = dict.fromkeys((paths.junit, paths.fuzz, paths.seeded_harness), FEW_ROWS)
+# These rows spend their time on learning a database or in LeakSanitizer. In the other columns, CI
+# has the database of `unused-database`, and the neighbours and failures of further rows.
+ONE_SWEEP = [paths.run, paths.resume, paths.report]
+COLUMNS_IN_CI = {
+    "loses-everything": [*ONE_SWEEP, paths.card],
+    "loses-beside-idle-neighbour": ONE_SWEEP,
+    "fault-hits-only-neighbour": [*ONE_SWEEP, paths.merge],
+    "leaks": [*ONE_SWEEP, paths.card, paths.replay, paths.live_api],
 }
+
+
+def is_in_ci(name, path):
+    return name in ROWS_IN_CI.get(path, [name]) and path in COLUMNS_IN_CI.get(name, [path])
+
+
 CELLS = [
     pytest.param(
         name,
         path,
         id=f"{path.__name__}-{name}",
-        marks=[pytest.mark.costly] * (name in COSTLY.get(path, [])),
+        marks=[] if is_in_ci(name, path) else [pytest.mark.campaign],
     )
     for columns in COLUMNS.values()
     for path in columns
@@ -99,6 +113,12 @@ CELLS = [
 def build_plugin(folders, compiler, *flags):
     plugin = folders.mktemp("subject") / "libsubject.so"
     return compile_plugin(compiler, str(HERE / "subject.c"), plugin, *flags, "-lsqlite3")
+
+
+@pytest.fixture(scope="module")
+def sweeps():
+    """The folder and the Answer of each row's sweep, which several columns share."""
+    return {}
 
 
 @pytest.fixture(scope="module")

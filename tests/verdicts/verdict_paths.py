@@ -6,6 +6,7 @@ import contextlib
 import html
 import json
 import re
+import shutil
 import subprocess
 import urllib.request
 from dataclasses import dataclass
@@ -13,8 +14,7 @@ from pathlib import Path
 from xml.etree import ElementTree
 
 import built
-import small_cluster
-from commands import execute, waggle
+from commands import execute, waggle, write_scenario
 from verdict_rows import VIOLATIONS_OF_LOSS, Row, scenario_of
 
 FILE = "table.yaml"
@@ -57,8 +57,7 @@ class SetUp:
 
     def write(self, name=FILE, build="plugin", design=None):
         code = {"path": str(self.fixture(build))}
-        Path(name).write_text(small_cluster.stated(json.dumps(scenario_of(self.row, code, design))))
-        return name
+        return str(write_scenario(scenario_of(self.row, code, design), name))
 
     def scenarios(self):
         """A file, or a folder without any."""
@@ -68,13 +67,24 @@ class SetUp:
     def sweep(self, *words, scenarios=None):
         return ["run", scenarios or self.scenarios(), "--seeds", self.row.seeds, "-j1", *words]
 
+    def stored_sweep(self):
+        """Puts the row's sweep into the folder `out`, and returns its Answer. It runs only once."""
+        sweeps, key = self.fixture("sweeps"), repr(self.row)
+        if key not in sweeps:
+            folder = self.fixture("tmp_path_factory").mktemp("sweep")
+            with contextlib.chdir(folder):
+                sweeps[key] = folder, answer(*self.sweep("--out", "out"))
+        folder, result = sweeps[key]
+        shutil.copytree(folder, ".", dirs_exist_ok=True)
+        return result
+
     def known_failures(self):
         entry = f"* {','.join(VIOLATIONS_OF_LOSS)},sink-loss because it is known"
         return ["--known-failure", entry] if self.row.expects_failure() else []
 
 
 def run(setup):
-    return answer(*setup.sweep())
+    return setup.stored_sweep()
 
 
 def merge(setup):
@@ -88,12 +98,12 @@ def merge(setup):
 
 def resume(setup):
     """The verdict then comes from stored results."""
-    answer(*setup.sweep("--out", "out"))
+    setup.stored_sweep()
     return answer(*setup.sweep("--out", "out", "--resume"))
 
 
 def report(setup):
-    answer(*setup.sweep("--out", "out"))
+    setup.stored_sweep()
     done = waggle("report", "out", "--out", "-", code=None)
     text = html.unescape(re.sub(r"<[^>]*>", "", done.stdout)) + done.stderr
     return Answer(done.returncode, text, "<title>PASSED" in done.stdout)
@@ -110,8 +120,11 @@ def diff(setup):
     design = None if setup.row.expects_failure() or setup.row.design == "only-jobs" else "correct"
     earlier = setup.write("before.yaml", design=design)
     answer(*setup.sweep("--set", f"{key}={before}", "--out", "a", scenarios=earlier))
-    answer(*setup.sweep("--set", f"{key}={after}", "--out", "b"))
-    return answer("diff", "a", "b")
+    if setup.row.must_compare:
+        answer(*setup.sweep("--set", f"{key}={after}", "--out", "out"))
+    else:  # that value is the default
+        setup.stored_sweep()
+    return answer("diff", "a", "out")
 
 
 def replay(setup):
@@ -194,7 +207,7 @@ def junit(setup):
     args = {"design": row.design, "folder": "${run.folder}"}
     keys["exporters"][0] |= {"args": args, "sink": sink}
     keys["seeds"]["demo"] = row.seeds if row.seeds > 2 else 1
-    (project.folder / FILE).write_text(small_cluster.stated(json.dumps(keys)))
+    write_scenario(keys, project.folder / FILE)
     method = "scenario" if is_about_the_scenario(row) else "card"
     options = " ".join(["--no-code-coverage", *card_options(row)])
     launch = project.run("knownFailure" if setup.known_failures() else method, options=options)

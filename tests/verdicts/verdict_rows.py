@@ -13,7 +13,7 @@ LESS_SPACE = {
     "faults": [{"at": "1s", "fault": "disk.full", "target": "all", "free": "10GiB", "for": "2s"}],
 }
 VIOLATIONS_OF_LOSS = ["ack-soundness", "export-at-least-once", "liveness"]
-NOTHING_GIVEN = "no scenario|no case|no inputs|single scenario|contains none|(b|out): No such file"
+NOTHING_GIVEN = "no scenario|no case|no inputs|single scenario|contains none|out: No such file"
 NOTHING_STORED = "stayed empty|stored nothing|stores none|was not checked|not in its sink"
 DISK_LIMIT = [{"that": "figure", "name": "logPeak", "max": "32MiB"}]
 STEADY_LOAD = {"process": "one-task", "rate": "2/s", "until": "4s"}

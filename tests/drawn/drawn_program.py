@@ -1,9 +1,13 @@
 """A program exporter that behaves as `description.json` says, in the folder `draw` of its args."""
 
 import json
+import os
 import sys
 
 from drawn_correct import Exporter
+
+sys.path.append(f"{os.path.dirname(os.path.abspath(__file__))}/../kit")
+import host  # type: ignore
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
@@ -23,7 +27,7 @@ def create(call: Json) -> Exporter:
 
 
 def respond(instances: dict[int, Exporter], call: Json) -> Json:
-    response = {"call": call["call"], "result": "ok"}
+    response: Json = {}
     if call["do"] in ("configure", "destroy") and call["instance"] in instances:
         instances.pop(call["instance"]).disconnect()
     if call["do"] == "destroy":
@@ -43,9 +47,7 @@ def respond(instances: dict[int, Exporter], call: Json) -> Json:
 
 def main() -> None:
     instances: dict[int, Exporter] = {}
-    for line in sys.stdin:
-        sys.stdout.write(json.dumps(respond(instances, json.loads(line))) + "\n")
-        sys.stdout.flush()
+    host.serve_calls(lambda call: respond(instances, call))
 
 
 if __name__ == "__main__":

@@ -50,6 +50,7 @@ class Generator(unittest.TestCase):
             outcome = drawn_batch.classify(description, code, card, set(witnessed.split()))
             self.assertEqual(outcome.kind, expected, row)
 
+    @pytest.mark.slow
     def test_one_draw_in_ten_runs_the_whole_quick_card(self):
         programs = [each for each in map(draw, range(300)) if "setting" not in each]
         commands = [drawn_batch.card_command("waggle", each, Path(), ([], {})) for each in programs]

@@ -201,12 +201,16 @@ class Expiry(Runs):
     def test_capacity_reads_weeks_and_warns(self) -> None:
         history = {"rolloverInterval": "1w", "retention": {"enabled": True, "minimumAge": "7d"}}
         values = {"orchestration": {"image": {"tag": "8.8.5"}, "history": history}}
-        said = self.waggle("capacity", self.write("v.yaml", json.dumps(values)), "--rate", "1/s")
+        values["orchestration"] |= {"clusterSize": 1, "partitionCount": 1, "replicationFactor": 1}
+        options = "--rate", "1/s", "--set", "cluster.exportRate=200/s"
+        said = self.waggle("capacity", self.write("v.yaml", json.dumps(values)), *options)
         self.assertRegex(said, r"steady size [\d.]+ GiB after 7 days; warning: the current index")
         self.assertIn("(history.rolloverInterval) from 1w to 1d, so that", said)
 
 
 class Causes(Runs):
+    @pytest.mark.slow
+    @pytest.mark.finds_causes
     def test_limits_on_one_line_have_their_own_causes(self) -> None:
         faults = [KILL, {"at": "30s", "fault": "sink.down", "for": "100s"}]
         expect = [limit("storedTwice", max=1), limit("logPeak", max="1MiB")]

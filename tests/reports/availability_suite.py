@@ -91,6 +91,7 @@ class Availability(Case):
                     silence = longest_silence(requests, partition)
                     self.assertLessEqual(time, silence * len(set(starts)))
 
+    @pytest.mark.slow
     def test_impatient_clients_see_the_time_without_a_leader(self):
         load = LOAD.replace("1/s, until: 70s", "10/s, timeout: 100ms, until: 30s")
         for faults in ([KILL], [fault.replace("40s", "10s") for fault in QUORUM]):
@@ -159,6 +160,7 @@ class Availability(Case):
             ["How the seeds of s differ", "How the seeds of t differ"],
         )
 
+    @pytest.mark.slow
     @pytest.mark.details
     def test_a_limit_is_exact_in_each_unit(self):
         text = LOAD + entries("faults", KILL)

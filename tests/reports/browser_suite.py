@@ -62,7 +62,7 @@ class InChromium(Case):
         self.assertEqual(len(browser.heard("Network.requestWillBeSent")), 1)
 
     def test_variation_and_comparison(self):
-        run = "run", ROOT / "docs/examples/failover.yaml", "--out"
+        run = "run", ROOT / "docs/examples/failover.yaml", "--seeds", 3, "--out"
         self.waggle(*run, "v", "--vary", "cluster.distributionInterval=1s,60s", codes=(1,))
         self.waggle(*run, "a", "--set", "cluster.distributionInterval=1s")
         self.waggle(*run, "b", "--set", "cluster.distributionInterval=3s")

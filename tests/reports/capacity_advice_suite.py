@@ -83,6 +83,7 @@ class Advice(Case):
         key = "history.rolloverBatchSize"
         self.holds(SINGLE | {key: 1}, {key}, tag="8.10.0")
 
+    @pytest.mark.campaign  # one of the two; CI has test_both_batch_sizes_of_history_cleanup
     def test_the_rows_of_history_cleanup(self):
         self.holds(RDBMS | {INTERVAL: "PT1M", ROWS: 100}, {ROWS})
 

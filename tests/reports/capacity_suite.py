@@ -10,11 +10,13 @@ from report_case import words
 
 LOAD = "workload: [{ process: one-task, rate: 2/s, variables: 1KiB, until: 1h }]\n"
 SEARCH = "exporters: [{ id: es, type: elasticsearch, args: { bulk: { size: 100 } } }]\n"
-SLOW = "cluster: { exportRate: 150/s }\n"
+# The short runs of an estimate take less time with one replica.
+SINGLE = "brokers: 1, replicationFactor: 1"
+SLOW = f"cluster: {{ {SINGLE}, exportRate: 150/s }}\n"
 
 
 class Capacity(CapacityCase):
-    @pytest.mark.slow
+    @pytest.mark.campaign  # another deployment; CI has capacity_property_suite.py
     def test_a_small_cluster_is_within_a_tenth(self):
         self.assert_within_a_tenth(
             "cluster: { partitions: 2, logSegmentSize: 128KiB, disk: { size: 36MiB },\n"
@@ -22,7 +24,7 @@ class Capacity(CapacityCase):
             "10m",
         )
 
-    @pytest.mark.slow
+    @pytest.mark.campaign  # another deployment; CI has capacity_property_suite.py
     def test_failovers_cause_duplicates_in_the_range(self):
         text = "cluster: { exportRate: 1000/s }\nverify: brief\n" + SEARCH
         text += "workload: [{ process: one-task, rate: 8/s, until: 35s }]\n"
@@ -60,27 +62,29 @@ class Capacity(CapacityCase):
     @pytest.mark.slow
     def test_recovery_without_reserved_space_is_uncertain(self):
         disk = "disk: { size: 64MiB, freeSpace: { processing: 0B, replication: 0B } }"
-        text = f"cluster: {{ exportRate: 150/s, {disk} }}\n" + LOAD + SEARCH
+        text = f"cluster: {{ {SINGLE}, exportRate: 150/s, {disk} }}\n" + LOAD + SEARCH
         self.assertRegex(self.capacity(text, "--outage", "3h"), r"catch-up +possibly never after")
 
     @pytest.mark.slow
     def test_an_exporter_that_is_slower_than_the_load(self):
-        text = "cluster: { exportRate: 40/s, logSegmentSize: 128KiB, disk: { size: 16MiB } }\n"
+        disk = "logSegmentSize: 128KiB, disk: { size: 8MiB }"
+        text = f"cluster: {{ {SINGLE}, exportRate: 40/s, {disk} }}\n"
         answer = self.answer(text + LOAD + SEARCH)
         self.assertEqual((answer["outage"]["catches_up"], answer["steady_bytes"]), (False, None))
         self.assertRegex(self.capacity(text + LOAD + SEARCH), r"catch-up +never because")
-        self.run_scenario(text + LOAD.replace("1h", "16m") + SEARCH + "verify: brief\n")
+        self.run_scenario(text + LOAD.replace("1h", "8m") + SEARCH + "verify: brief\n")
         full = self.read_json("out/results.json")["runs"][0]["usage"]["full"]
         self.assertAlmostEqual(answer["full_without_outage_ns"] / full["from_ns"], 1, delta=0.2)
 
     @pytest.mark.slow
     def test_what_it_cannot_extrapolate_is_unknown(self):
         write = "write: { enabled: true, throttling: { enabled: true } }"
-        cluster = f"cluster: {{ exportRate: 150/s, flowControl: {{ {write} }} }}\n"
+        cluster = f"cluster: {{ {SINGLE}, exportRate: 150/s, flowControl: {{ {write} }} }}\n"
         said = self.capacity(cluster + LOAD + SEARCH, codes=(4,))
         self.assertRegex(said, r"longest outage +unknown\n")
         self.assertIn("note 1: write throttling", said)
 
+    @pytest.mark.slow
     def test_without_exporters_there_is_no_outage(self):
         answer = self.answer(LOAD.replace("2/s", "50/s"))
         self.assertEqual((answer["outage"], answer["failover_duplicates"]), (None, []))
@@ -133,7 +137,7 @@ class Capacity(CapacityCase):
     @pytest.mark.slow
     def test_the_safe_outage_is_rounded_down(self):
         for size in (1300, 1330):
-            cluster = f"cluster: {{ exportRate: 150/s, disk: {{ size: {size}MiB }} }}\n"
+            cluster = f"cluster: {{ {SINGLE}, exportRate: 150/s, disk: {{ size: {size}MiB }} }}\n"
             text = cluster + LOAD.replace(", variables: 1KiB", "")
             text += "exporters: [{ id: mine, type: recorder, args: { bulk: { size: 100 } } }]"
             hours = self.answer(text)["safe_outage_ns"] / 3.6e12
@@ -183,15 +187,16 @@ class Capacity(CapacityCase):
         self.assertIn(re.search(r"db: 0 to (\S+)", said)[1], words(page))
         self.assertIn(re.search(r"db: (.* per day)", said)[1], words(page))
 
+    @pytest.mark.slow
     def test_edits_of_the_exact_run_are_kept(self):
         exact = self.folder / "s-exact.yaml"
-        self.capacity(LOAD)
-        self.capacity(LOAD)
+        self.capacity(SLOW + LOAD)
+        self.capacity(SLOW + LOAD)
         self.assertEqual(list(self.folder.glob("*.bak")), [])
         edited = exact.read_text().replace("    size: ", "    size: 1", 1)
         exact.write_text(edited)
         self.write("s-exact.yaml.1.bak", "older")
-        self.capacity(LOAD)
+        self.capacity(SLOW + LOAD)
         self.assertIn("saved as s-exact.yaml.2.bak", self.stderr)
         self.assertEqual((self.folder / "s-exact.yaml.2.bak").read_text(), edited)
         self.assertNotEqual(exact.read_text(), edited)

@@ -223,15 +223,16 @@ class Diff(Comparing):
 
     @pytest.mark.slow
     def test_other_seeds_are_not_a_change(self) -> None:
-        self.command(f"run s.yaml --seeds {1600 if cases.CAMPAIGN else 80} --out all")
+        self.command(f"run s.yaml --seeds {1600 if cases.CAMPAIGN else 40} --out all")
         runs, draw, changes = self.runs("all"), random.Random(1), 0
-        for i in range(40):
+        for i in range(40 if cases.CAMPAIGN else 10):
             sample = runs[40 * i :][:40] if cases.CAMPAIGN else draw.sample(runs, 40)
             self.write_runs("a", sample[:20])
             self.write_runs("b", sample[20:])
             changes += "no figure changed" not in " ".join(self.command("diff a b", 1).split())
-        self.assertLessEqual(changes, 2)
+        self.assertLessEqual(changes, 2 if cases.CAMPAIGN else 0)
 
+    @pytest.mark.slow
     def test_the_same_seeds_show_a_shift_within_their_spread(self) -> None:
         self.command("run s.yaml --seeds 16 --out a")
         for offset, expected in (0, ["committed"]), (1, []):
@@ -269,10 +270,11 @@ class BothDirections(Comparing):
         row = re.search(r"^  stored twice .*  (\S.*)$", said, re.M)
         return row[1] if row else ""
 
+    @pytest.mark.slow
     def test_swapped_sweeps_show_the_same_change_and_count_seeds_truly(self) -> None:
         self.command("run s.yaml --seed 1 --out one")
         (run,), seen = self.runs("one"), set()
-        for trial in range(60):
+        for trial in range(60 if cases.CAMPAIGN else 12):
             draw = random.Random(trial)
             count, share = draw.choice([6, 12, 20]), draw.choice([0.3, 0.6, 0.8, 1])
             low = [draw.randint(0, draw.choice([0, 300])) for _ in range(count)]

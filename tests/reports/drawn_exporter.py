@@ -6,31 +6,38 @@ to store it twice or three times (2, 3), to skip it (s),
 or to drop it silently (0). `file` appends to a file, `put` uses the sink of the scenario.
 `upsert` appends a row only if the file does not have it."""
 
-import json
 import os
 import sys
 
+sys.path.append(f"{os.path.dirname(os.path.abspath(__file__))}/../kit")
+import host  # type: ignore
+
 WAY, PLAN = sys.argv[1:3]
-for line in sys.stdin:
-    call, actions = json.loads(line), []
+
+
+def store(record, copies):
+    if WAY == "put":
+        put = {"do": "put", "position": record["position"], "document": host.dumps(record)}
+        return [put, {"do": "flush"}] * copies
+    with open(os.environ["WAGGLE_RUN_FOLDER"] + "/rows", "a+") as rows:
+        row = f"{record['partitionId']} {record['position']}\n"
+        rows.seek(0)
+        if WAY == "file" or row not in list(rows):
+            rows.write(row * copies)
+    return []
+
+
+def respond(call):
     if call["do"] == "configure":
-        actions.append({"do": "filter", "recordTypes": None, "valueTypes": ["JOB"]})
-    elif call["do"] == "export":
-        partition, position = call["record"]["partitionId"], call["record"]["position"]
-        fate = PLAN[position % len(PLAN)]
-        if fate == "s":
-            actions.append({"do": "skip", "position": position})
-        elif WAY != "put":
-            with open(os.environ["WAGGLE_RUN_FOLDER"] + "/rows", "a+") as rows:
-                row = f"{partition} {position}\n"
-                rows.seek(0)
-                if WAY == "file" or row not in list(rows):
-                    rows.write(row * int(fate))
-        else:
-            put = {"do": "put", "position": position, "document": json.dumps(call["record"])}
-            actions += [put, {"do": "flush"}] * int(fate)
-        actions.append({"do": "ack", "position": position})
-    response = {"call": call["call"], "result": "ok", "actions": actions}
-    if call["do"] == "configure":
-        response["features"] = ["instances"]
-    print(json.dumps(response), flush=True)
+        only_jobs = {"do": "filter", "recordTypes": None, "valueTypes": ["JOB"]}
+        return {"actions": [only_jobs], "features": ["instances"]}
+    if call["do"] != "export":
+        return []
+    position = call["record"]["position"]
+    fate = PLAN[position % len(PLAN)]
+    skip = {"do": "skip", "position": position}
+    actions = [skip] if fate == "s" else store(call["record"], int(fate))
+    return [*actions, {"do": "ack", "position": position}]
+
+
+host.serve_calls(respond)

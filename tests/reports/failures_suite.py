@@ -7,7 +7,7 @@ import xml.etree.ElementTree as ET
 from pathlib import Path
 
 import pytest
-from report_case import RENDER, Case, words
+from report_case import RENDER, WITH_HOST, Case, words
 
 SMALL = (
     "duration: 20s\ncluster: {brokers: 1, partitions: 1, replicationFactor: 1}\n"
@@ -17,18 +17,19 @@ KILL = "faults: [{at: 5s, fault: broker.kill, target: {leaderOf: 1}, for: 2s}]\n
 REPORTERS = ("--reporter", "junit=r.xml", "--reporter", "md=r.md")
 NO_FAULT = "fails in the same way without any injected fault"
 # Fails the export of record 50, and acknowledges it before the broker tries again.
-ACKNOWLEDGES_IN_TIMER = """
-import json, sys
-for call in map(json.loads, sys.stdin):
-    result, actions = "ok", []
+ACKNOWLEDGES_IN_TIMER = (
+    WITH_HOST
+    + """
+def respond(call):
     if call["do"] == "timer":
-        actions = [{"do": "ack", "position": 50}]
-    elif call["do"] == "export" and call["record"]["position"] == 50:
-        result, actions = "retry", [{"do": "schedule", "timer": 1, "delayNs": 1000}]
-    elif call["do"] == "export":
-        actions = [{"do": "ack", "position": call["record"]["position"]}]
-    print(json.dumps({"call": call["call"], "result": result, "actions": actions}), flush=True)
+        return [{"do": "ack", "position": 50}]
+    if call["do"] == "export" and call["record"]["position"] == 50:
+        return {"result": "retry", "actions": [{"do": "schedule", "timer": 1, "delayNs": 1000}]}
+    if call["do"] == "export":
+        return [{"do": "ack", "position": call["record"]["position"]}]
+host.serve_calls(respond)
 """
+)
 
 
 def faulty(args, others=""):
@@ -92,6 +93,7 @@ class Grouping(Case):
         self.assertRegex(out, rf"seed {run['seed']}\n  ack-soundness .*\n  advice: Acknowledge ")
         self.assertNotIn("repeat: ", out)
 
+    @pytest.mark.slow
     def test_verbose_adds_the_same_details_to_the_first_screen_in_every_format(self):
         lossy = faulty("mode: loses, position: 20")
         given = (lossy, "--seed", 1, "--shrink", "off", "--out", "out", *REPORTERS)

@@ -54,6 +54,7 @@ class Figures(Case):
             said,
         )
 
+    @pytest.mark.slow
     def test_sums_over_seeds(self):
         self.run_scenario(LOAD + KILL + exporter(""), "--seeds", 3, "--out", "out")
         results = self.read_json("out/results.json")
@@ -96,6 +97,7 @@ class Figures(Case):
         self.run_scenario(LOAD + exporter(""))
         self.assertFalse((self.folder / "out/report.html").exists())
 
+    @pytest.mark.slow
     @pytest.mark.details
     def test_a_crash_has_last_moments_and_is_new(self):
         self.run_scenario(LOAD + KILL + exporter(""), "--seed", 1)
@@ -158,6 +160,7 @@ class Figures(Case):
         self.assertRegex(said, r"lowest exporter position \d+ \(exporter mine\)")
         self.assertNotIn("held by mine", said)
 
+    @pytest.mark.slow
     def test_an_exporter_that_never_acknowledges_holds_the_log(self):
         faults = "faults: [{ at: 0s, fault: sink.down, for: 150s }]\n"
         self.run_scenario(LOAD.replace("40s", "150s") + exporter("") + faults)
@@ -197,6 +200,7 @@ class Figures(Case):
         said = self.run_scenario(f"cluster: {{ preset: zeebe }}\n{LOAD}{exporter('')}")
         self.assertRegex(said, r"largest log: 256.0 MiB \(\d\d?\.\d MiB used")
 
+    @pytest.mark.slow
     def test_a_green_run_is_made_again_for_its_charts(self):
         scenario = LOAD + KILL + exporter("")
         self.run_scenario(scenario, "--seed", 1, "--out", "bare", "--reporter", "html=bare.html")
@@ -208,6 +212,7 @@ class Figures(Case):
         stored.write_text(stored.read_text().replace("broker.kill", "broker.stop"))
         self.assertIn("There are no charts", self.waggle("report", "bare", "--out", "-"))
 
+    @pytest.mark.slow
     def test_a_run_that_another_release_has_hashed_keeps_its_charts(self):
         self.run_scenario(LOAD + KILL + exporter(""))
         results = self.read_json("out/results.json")

@@ -2,7 +2,8 @@
 
 import json
 
-from report_case import Case
+import pytest
+from report_case import ONLY_ACKNOWLEDGES, Case
 
 LOAD = """verify: brief
 workload: [{ process: one-task, rate: 1/s, until: 10s }]
@@ -24,11 +25,6 @@ exporters:
   - id: camunda
     type: camunda
     args: { history: { waitPeriodBeforeArchiving: 10s, retention: { enabled: true } } }
-"""
-DISCARDS = """import json, sys
-for call in map(json.loads, sys.stdin):
-    actions = [{"do": "ack", "position": call["record"]["position"]}] if "record" in call else []
-    print(json.dumps({"call": call["call"], "result": "ok", "actions": actions}), flush=True)
 """
 COMPLETE = ("--seed", 1, "--require-complete")
 
@@ -57,6 +53,7 @@ class IdleNemesis(Case):
         )
         self.run_scenario(LOAD + KILLS + TWO_BROKERS + tolerate, *COMPLETE)
 
+    @pytest.mark.slow
     def test_a_few_quiet_seeds_are_named_but_complete(self):
         rare = KILLS.replace("30s", "4s")
         text = flat(self.run_scenario(LOAD + rare, "--seeds", "1..30", "--require-complete"))
@@ -96,8 +93,9 @@ class NothingTested(Case):
         scenario = LOAD.replace("recorder }", f"recorder }}, {idle}")
         self.assertIn("b received no record", flat(self.run_scenario(scenario, *COMPLETE, code=1)))
 
+    @pytest.mark.slow
     def test_a_named_sink_that_stays_empty(self):
-        self.write("e.py", DISCARDS)
+        self.write("e.py", ONLY_ACKNOWLEDGES)
         self.write("e.sql", "CREATE TABLE jobs (key INTEGER PRIMARY KEY);")
         sink = "args: { path: '${sink.database}' }, sink: { database: sqlite, schema: e.sql }"
         scenario = LOAD.replace("recorder", f"stdio, command: [python3, e.py], {sink}")
@@ -159,12 +157,14 @@ class RejectedRestore(Case):
 
 
 class Warnings(Case):
+    @pytest.mark.slow
     def test_each_row_keeps_its_warning_and_an_unbounded_size(self):
         options = ("--seed", 1, "--vary", "exporters.args.history.rolloverBatchSize=50,10")
         text = flat(self.run_scenario(ARCHIVER, *options))
         self.assertRegex(text, r" 50 ok [^(]* 10 ok \(1 warning\) unbounded")
         self.assertIn("with 10: the archiver of camunda cannot keep up", text)
 
+    @pytest.mark.slow
     def test_the_page_of_a_stored_sweep_still_shows_the_requirement(self):
         options = ("--set", "exporters.args.history.rolloverBatchSize=10", "--out", "out")
         self.run_scenario(ARCHIVER, "--seed", 1, *options, "--fail-on-warning", code=1)

@@ -56,6 +56,7 @@ class Growth(Case):
         self.assertGreater(counted, 0)
         self.assertAlmostEqual(reported, counted, delta=share * counted)
 
+    @pytest.mark.slow
     @pytest.mark.details
     def test_growth_is_that_of_the_load_despite_an_outage(self):
         week = {"retention": {"enabled": True, "minimumAge": "7d"}}
@@ -92,6 +93,7 @@ class Growth(Case):
         purged = self.simulate({}, steps=[{"at": "5s", "do": "purge"}])
         self.assertEqual(purged["log"]["state"], "interrupted")
 
+    @pytest.mark.slow
     @pytest.mark.details
     def test_only_instances_that_never_end_give_a_lower_bound(self):
         apps = {"apps": ("camunda", {"history": {"retention": {"enabled": True}}})}
@@ -145,6 +147,7 @@ class Growth(Case):
         self.assertRegex(words(page.find("h1")), "^Passed: .*; the archiver cannot keep up")
         self.assertIn(f"Largest backlog {task['largest_backlog']} instances", words(page))
 
+    @pytest.mark.slow
     def test_history_cleanup_with_a_short_and_a_long_time_to_live(self):
         pace = {"minHistoryCleanupInterval": "2s", "maxHistoryCleanupInterval": "2s"}
         history = pace | {"defaultHistoryTTL": "5s", "historyCleanupProcessInstanceBatchSize": 4}

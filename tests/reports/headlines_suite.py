@@ -103,6 +103,7 @@ steps:
         self.assertEqual(list(self.issues(scenario, code=4)), [3])
         self.assertIn("accepted, but the store has no complete backup 2", self.output)
 
+    @pytest.mark.slow
     def test_a_full_disk_in_a_long_run(self):
         text = """question: Do the <disks> last?
 cluster: { brokers: 1, replicationFactor: 1, disk: { size: 8MiB } }
@@ -119,6 +120,8 @@ faults: [{ at: 10m, fault: sink.down, for: 55m }]
         ticks = re.findall(r">(\d+:[\d:]+)</text>", self.text("page.html"))
         self.assertEqual(ticks[:7], ["0:00", "0:10", "0:20", "0:30", "0:40", "0:50", "1:00"])
 
+    @pytest.mark.slow
+    @pytest.mark.finds_causes
     def test_a_sweep_names_the_expectation_and_labels_its_sums(self):
         expect = "expect: [{ that: records, exporter: a, figure: storedTwice, max: 3 }]\n"
         self.run_scenario(SMALL + kill(0) + expect, "--seeds", 4, *PAGE, code=1)

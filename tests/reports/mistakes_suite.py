@@ -68,6 +68,7 @@ class Restores(Mistakes):
             paused = [step(8, "softPauseExporting"), *self.LATE_BACKUP]
             self.assertEqual(self.play(steps=paused, **keys)["figures"]["lost"], 0)
 
+    @pytest.mark.slow
     def test_a_mistake_does_not_hide_a_faulty_exporter(self):
         faulty = one("faulty", args={"mode": "loses"})
         run = self.play(code=1, steps=self.LATE_BACKUP, exporters=faulty)
@@ -90,6 +91,7 @@ class Restores(Mistakes):
         repair = [step(9, "dumpSinks"), *steps, self.LATE_BACKUP[-1]]
         self.assertEqual(self.play(steps=repair, exporters=one("rdbms"))["figures"]["lost"], 0)
 
+    @pytest.mark.slow
     @pytest.mark.details
     def test_the_advice_for_a_promoted_replica_prevents_the_loss(self):
         keys = {

@@ -9,14 +9,15 @@ import io
 import json
 import re
 import shutil
-import subprocess
 import tempfile
 from dataclasses import dataclass, field
 from pathlib import Path
 
 import built
+import commands
+import pytest
 import small_cluster
-from report_case import WAGGLE, Case
+from report_case import Case
 
 SEARCH = str(built.file("tests/reports/summarise_search"))
 SCENARIO = """apiVersion: waggle/v1alpha1
@@ -125,6 +126,7 @@ def kinds_in(notices):
     return [notice["kind"] for notice in notices]
 
 
+@pytest.mark.slow
 class Matrix(Case):
     @classmethod
     def setUpClass(cls):
@@ -132,14 +134,12 @@ class Matrix(Case):
         (cls.stored / "s.yaml").write_text(small_cluster.stated(SCENARIO))
         card = ("test", "s.yaml", "--only", "steady,kill", "--shard", "1/1", "--out", "card")
         for words in (("run", *SWEEP, "--out", "sweep"), ("run", *VARY, "--out", "vary"), card):
-            command = [WAGGLE, *map(str, words)]
-            subprocess.run(command, cwd=cls.stored, check=True, capture_output=True)
+            commands.waggle(*words, cwd=cls.stored)
 
     def for_each_kind(self, check):
         for kind, example in EXAMPLES.items():
             with self.subTest(kind):
-                shutil.rmtree(self.folder)
-                shutil.copytree(self.stored, self.folder)
+                self.folder = shutil.copytree(self.stored, Path(kind).resolve())
                 check(kind, example)
 
     def change_ledger(self, folder, example, scenario="s"):
@@ -159,8 +159,7 @@ class Matrix(Case):
         return self.waggle(*words, codes=range(8))
 
     def status(self, *words):
-        command = [WAGGLE, *map(str, words)]
-        return subprocess.run(command, cwd=self.folder, capture_output=True, check=False).returncode
+        return commands.waggle(*words, cwd=self.folder, code=None).returncode
 
     def has(self, name, text, pattern):
         self.assertRegex(plain(text), pattern, f"in the format {name}")

@@ -150,6 +150,7 @@ class Pages(Case):
         self.results("r", [RUN | {"hash": "0123456789abcdef"}])
         self.assertIn("There are no charts", self.report("r"))
 
+    @pytest.mark.slow
     def test_damaged_files(self):
         story = json.loads((STORED / FOLDER / "story.json").read_text())
         lines = (STORED / FOLDER / "timeline.ndjson").read_text().splitlines()

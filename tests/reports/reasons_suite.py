@@ -82,6 +82,7 @@ class Reasons(Case):
         self.assertEqual(len(advice), 3)
         self.assertGreater(decisions["acks-early"]["violations"], 21)
 
+    @pytest.mark.slow
     def test_rewording_changes_no_decision(self):
         misleading = "7 further violations in line 1: it never acknowledges record 2 of entry 3"
         for results in (self.fresh(), self.upgraded()):
@@ -125,6 +126,7 @@ class Reasons(Case):
 
 
 class Sources(unittest.TestCase):
+    @pytest.mark.slow
     def test_reasons_are_kebab_case_and_unique_in_each_checker(self):
         pattern = r'\b(?:sim|judge)_reason\w*\(\s*"([^"]*)"'
         found = 0

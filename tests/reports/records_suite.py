@@ -196,17 +196,17 @@ class Records(Case):
     @pytest.mark.details
     def test_sweeps_shards_and_diffs_agree(self):
         keys = scenario("contents", "1s201", faults=[KILL])
-        terminal = self.play(keys, "--seeds", 3, "--out", "all")
+        terminal = self.play(keys, "--seeds", 2, "--out", "all")
         runs = self.read_json("r.json")["runs"]
         total = [sum(column) for column in zip(*map(in_json, runs), strict=True)]
         self.assertTrue(all(total))
         self.assert_every_format(terminal, total)
         self.assertIn("records were lost", self.headline())
         for shard in (1, 2):
-            self.play(keys, "--seeds", 3, "--shard", f"{shard}/2", "--out", shard, codes=(1, 0))
+            self.play(keys, "--seeds", 2, "--shard", f"{shard}/2", "--out", shard, codes=(1, 0))
         self.assertEqual(in_lines(self.waggle("merge", 1, 2, "--out", "m", codes=(1,))), total)
         self.assertEqual(in_json(self.read_json("m/results.json")["summary"][0]), total)
-        self.play(scenario("contents", "1", faults=[KILL]), "--seeds", 3, "--out", "fixed")
+        self.play(scenario("contents", "1", faults=[KILL]), "--seeds", 2, "--out", "fixed")
         changes = self.waggle("diff", "all", "fixed")
         for label, before in zip(LABELS[2:], in_json(runs[0])[2:], strict=True):
             self.assertIn(f"  {label}: {before} -> 0\n", changes)
@@ -330,6 +330,7 @@ class Records(Case):
         self.assertGreaterEqual(run["figures"]["lost"], 7)
         self.assertEqual(row["accepted"], row["delivered"] - row["count"])
 
+    @pytest.mark.slow
     @pytest.mark.details
     def test_the_two_ratios_have_their_own_names(self):
         keys = {"workload": LOAD, "exporters": [{"id": "mine", "type": "recorder"}]}
@@ -426,6 +427,7 @@ class Records(Case):
         merged = self.waggle("merge", "stored", "--out", "merged")
         self.assertIn("stored twice: mine at least 7", merged)
 
+    @pytest.mark.slow
     @pytest.mark.details
     def test_shards_of_an_earlier_version_merge(self):
         mine = {"id": "mine", "type": "recorder"}

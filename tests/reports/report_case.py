@@ -5,13 +5,12 @@ WAGGLE_UPDATE=1 writes golden files anew: read the diff."""
 import json
 import os
 import re
-import subprocess
-import tempfile
 import unittest
 from pathlib import Path
 
 import built
 import cases
+import commands
 import html5lib  # type: ignore
 import small_cluster
 
@@ -21,6 +20,22 @@ DATA = cases.DATA
 WAGGLE, RENDER = str(built.WAGGLE), str(built.file("tests/reports/render_results"))
 STORED = HERE / "stored"  # a sweep of search-exporter.yaml, with the folder of its first seed
 FIRST_SEED = 2179308137307410
+# The start of a program in Python that uses kit/host.py.
+WITH_HOST = f"import sys\nsys.path.append({str(ROOT / 'tests/kit')!r})\nimport host\n"
+ONLY_ACKNOWLEDGES = (
+    WITH_HOST
+    + """
+def respond(call):
+    return [{"do": "ack", "position": call["record"]["position"]}] if "record" in call else []
+host.serve_calls(respond)
+"""
+)
+
+
+def write_usual(workload, path="s.yaml", **keys):
+    """A brief scenario with one recorder, unless `keys` say otherwise. Returns the file's name."""
+    usual = {"workload": workload, "exporters": [{"id": "archive", "type": "recorder"}]}
+    return str(commands.write_scenario(usual | {"verify": "brief"} | keys, path))
 
 
 def words(element):
@@ -28,28 +43,25 @@ def words(element):
 
 
 class Case(unittest.TestCase):
+    """Its commands return their output, and leave the rest in `stderr`."""
+
     maxDiff = 3000
 
     def setUp(self):
-        self.folder = Path(self.enterContext(tempfile.TemporaryDirectory()))
+        self.folder = Path.cwd()
 
     def call(self, *args, codes=(0,), **more):
-        args = [str(arg) for arg in args]
-        done = subprocess.run(args, cwd=self.folder, capture_output=True, check=False, **more)
-        self.stderr = done.stderr.decode(errors="replace")
-        self.assertIn(done.returncode, codes, f"{args}: {self.stderr}{done.stdout[-1500:]!r}")
+        done = commands.execute(*args, code=tuple(codes), cwd=self.folder, **more)
+        self.stderr = done.stderr
         self.assertNotRegex(self.stderr, "Sanitizer|runtime error")
-        return done.stdout.decode()
+        return done.stdout
 
     def waggle(self, *args, **more):
         return self.call(WAGGLE, *args, **more)
 
     def write(self, name, content):
-        path = self.folder / name
-        path.parent.mkdir(parents=True, exist_ok=True)
-        path.write_bytes(
-            content if isinstance(content, bytes) else small_cluster.stated(content).encode()
-        )
+        stated = content if isinstance(content, bytes) else small_cluster.stated(content)
+        commands.write(self.folder / name, stated)
         return name
 
     def read_json(self, name):

@@ -4,6 +4,7 @@ import json
 import re
 
 import built
+import cases
 import pytest
 from report_case import ROOT, Case
 
@@ -112,7 +113,7 @@ class Scope(Case):
         for name, text in SCENARIOS.items():
             brief, expected = self.measure(text, "brief")
             seen |= {key[0] for key, value in expected.items() if value}
-            for verify in ("full", "sparse"):
+            for verify in ("full", "sparse") if cases.CAMPAIGN or "nemesis" in text else ("full",):
                 with self.subTest(name, verify=verify):
                     run, values = self.measure(text, verify)
                     self.assertGreater(run["records"]["committed"], brief["records"]["committed"])

@@ -6,7 +6,8 @@ import re
 from pathlib import Path
 
 import pytest
-import small_cluster
+from commands import waggle
+from report_case import write_usual
 
 KILL = {"at": "10s", "fault": "broker.kill", "target": {"leaderOf": 1}, "for": "10s"}
 
@@ -27,35 +28,25 @@ def first_run():
     return json.loads(Path("out/results.json").read_text())["runs"][0]
 
 
-@pytest.fixture
-def run(waggle):
+def run(*words, code=0, **keys):
     """Runs a scenario with seed 1, and returns the output on one line."""
-
-    def simulate(*words, code=0, **keys):
-        scenario = {
-            "apiVersion": "waggle/v1alpha1",
-            "name": "s",
-            "workload": load("25s"),
-            "exporters": [{"id": "archive", "type": "recorder"}],
-            "verify": "brief",
-            **keys,
-        }
-        Path("s.yaml").write_text(small_cluster.stated(json.dumps(scenario, indent=1)))
-        seeds = () if "--seeds" in words else ("--seed", 1)
-        done = waggle("run", "s.yaml", *seeds, "--out", "out", *words, code=code)
-        return " ".join(done.stdout.split())
-
-    return simulate
+    write_usual(**{"workload": load("25s")} | keys)
+    seeds = () if "--seeds" in words else ("--seed", 1)
+    done = waggle("run", "s.yaml", *seeds, "--out", "out", *words, code=code)
+    return " ".join(done.stdout.split())
 
 
-def test_the_file_of_a_repeated_run_holds_one_run(waggle, run):
+@pytest.mark.slow
+@pytest.mark.shrinks_and_repeats
+def test_the_file_of_a_repeated_run_holds_one_run():
     exporters = [{"id": "archive", "type": "ndjson"}]
     run(code=1, exporters=exporters, faults=[KILL], expect=[limit("storedTwice", max=1)])
     said = waggle("audit", "out/runs/s/1/archive/partition-1.ndjson").stdout
     assert f"\n{first_run()['figures']['stored_twice']:,} records delivered again" in said
 
 
-def test_merged_records_expire_with_their_documents(run):
+@pytest.mark.slow
+def test_merged_records_expire_with_their_documents():
     retention = {"enabled": True, "minimumAge": "30s"}
     history = {"waitPeriodBeforeArchiving": "5s", "rolloverInterval": "1m", "retention": retention}
     exporters = [{"id": "camunda", "type": "camunda", "args": {"history": history}}]
@@ -69,7 +60,7 @@ def test_merged_records_expire_with_their_documents(run):
     assert kept["in_sink"] == fates["in_sink"] + fates["expired"]
 
 
-def test_a_retried_alert_counts_until_it_arrives(run):
+def test_a_retried_alert_counts_until_it_arrives():
     exporters = [{"id": "alerts", "type": "webhook", "args": {"strategy": "retry"}}]
     faults = [{"at": "10s", "fault": "service.refused", "for": "10s"}]
     workload = load("30s", failures="90%")
@@ -81,7 +72,7 @@ def test_a_retried_alert_counts_until_it_arrives(run):
     assert longest / 1e6 == pytest.approx(delay_ms, abs=100)
 
 
-def test_documents_that_never_expired_meet_a_minimum_that_they_outlived(run):
+def test_documents_that_never_expired_meet_a_minimum_that_they_outlived():
     def search(pattern):
         retention = {"enabled": True, "minimumAge": "1h"}
         args = {"index": {"indexSuffixDatePattern": pattern}, "retention": retention}
@@ -98,7 +89,8 @@ def test_documents_that_never_expired_meet_a_minimum_that_they_outlived(run):
     assert "no document expired" in run(code=4, exporters=search("yyyy-MM-dd"), expect=expect)
 
 
-def test_a_limit_and_its_verdict_agree_on_a_lower_bound(run):
+@pytest.mark.slow
+def test_a_limit_and_its_verdict_agree_on_a_lower_bound():
     keys = {
         "exporters": [{"id": "alerts", "type": "webhook", "args": {"strategy": "once"}}],
         "workload": load("25s", failures="90%"),
@@ -118,7 +110,8 @@ def test_a_limit_and_its_verdict_agree_on_a_lower_bound(run):
     assert first_run()["limits"][0]["state"] == "not_shown"
 
 
-def test_copies_in_two_indices_are_not_the_exporters_fault(run):
+@pytest.mark.slow
+def test_copies_in_two_indices_are_not_the_exporters_fault():
     said = run(
         code=1,
         cluster={"version": "8.6"},
@@ -133,13 +126,15 @@ def test_copies_in_two_indices_are_not_the_exporters_fault(run):
     assert "Give each document an ID" not in said
 
 
-def test_a_rollover_without_an_upgrade_is_not_called_one(run):
+@pytest.mark.slow
+def test_a_rollover_without_an_upgrade_is_not_called_one():
     faults = [KILL, {"at": "11s", "fault": "service.rollover"}]
     said = run(code=1, exporters=[{"id": "es", "type": "elasticsearch"}], faults=faults)
     assert re.match("FAILED [^:]*: After a rollover", said)
 
 
-def test_copies_in_indices_that_are_named_after_two_versions(run):
+@pytest.mark.slow
+def test_copies_in_indices_that_are_named_after_two_versions():
     def args(version):
         return {"index": {"prefix": version}}
 
@@ -150,7 +145,8 @@ def test_copies_in_indices_that_are_named_after_two_versions(run):
     assert "indices-of-two-versions" in {one["reason"] for one in first_run()["violations"]}
 
 
-def test_a_missed_limit_names_the_faults_that_took_the_majority(run):
+@pytest.mark.slow
+def test_a_missed_limit_names_the_faults_that_took_the_majority():
     faults = [stop(0, "5s", **{"for": "5s"}), stop(1, "20s"), stop(2, "30s", **{"for": "10s"})]
     expect = [limit("timeWithoutLeader", max="1s")]
     said = run(code=1, workload=load("50s"), faults=faults, expect=expect)
@@ -185,7 +181,7 @@ UPGRADE = [{"at": "5s", "do": "upgrade", "version": "8.7"}]
         ),
     ],
 )
-def test_other_missed_limits_name_their_cause(run, figures, keys, cause):
+def test_other_missed_limits_name_their_cause(figures, keys, cause):
     expect = [limit(name, max=1 if name == "backlog" else "1ms") for name in figures]
     said = run("--why", "--reporter", "json=r.json", code=1, expect=expect, **keys)
     violations = json.loads(Path("r.json").read_text())["runs"][0]["violations"]
@@ -193,13 +189,13 @@ def test_other_missed_limits_name_their_cause(run, figures, keys, cause):
     assert f" without {cause}" in said
 
 
-def test_a_headline_begins_with_the_highest_cost(run):
+def test_a_headline_begins_with_the_highest_cost():
     faults = [{**KILL, "target": "all", "for": "40s"}]
     said = run(workload=load("60s"), faults=faults, question="What does an outage cost?")
     assert re.match(r"PASSED [^:]*: nothing lost; .*no leader.*; disk peak .*; \d+ records", said)
 
 
-def test_the_page_of_a_variation_says_what_was_simulated(waggle, run):
+def test_the_page_of_a_variation_says_what_was_simulated():
     options = ("--seeds", "3", "--reporter", "html=page.html")
     run(*options, "--vary", "cluster.distributionInterval=1s,15s", faults=[KILL])
     page = Path("page.html").read_text()

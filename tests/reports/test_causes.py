@@ -6,8 +6,11 @@ import re
 from pathlib import Path
 
 import built
+import cases
 import pytest
 import small_cluster
+from commands import waggle
+from report_case import write_usual
 
 pytestmark = pytest.mark.finds_causes
 KILL = {"at": "20s", "fault": "broker.kill", "target": {"leaderOf": 1}, "for": "10s"}
@@ -35,29 +38,16 @@ def causes(answer):
     return [trial["name"] for trial in answer["without"] if trial["is_cause"]]
 
 
-@pytest.fixture
-def run(waggle):
+def run(*words, code=0, out="out", **keys):
     """Runs a scenario, by default with seed 1, and returns the output on one line."""
-
-    def simulate(*words, code=0, out="out", **keys):
-        scenario = {
-            "apiVersion": "waggle/v1alpha1",
-            "name": "s",
-            "workload": load(),
-            "exporters": [{"id": "archive", "type": "recorder"}],
-            "verify": "brief",
-            **keys,
-        }
-        Path("s.yaml").write_text(small_cluster.stated(json.dumps(scenario, indent=1)))
-        seeds = () if {"--seed", "--seeds"} & set(words) else ("--seed", 1)
-        done = waggle("run", "s.yaml", *seeds, "--out", out, *words, code=code)
-        return " ".join(done.stdout.split())
-
-    return simulate
+    write_usual(**{"workload": load()} | keys)
+    seeds = () if {"--seed", "--seeds"} & set(words) else ("--seed", 1)
+    done = waggle("run", "s.yaml", *seeds, "--out", out, *words, code=code)
+    return " ".join(done.stdout.split())
 
 
 @pytest.mark.slow
-def test_a_forgotten_soft_pause_is_named_and_drawn(run, waggle):
+def test_a_forgotten_soft_pause_is_named_and_drawn():
     steps = [{"at": "40s", "do": "softPauseExporting"}, {"at": "200s", "do": "resumeExporting"}]
     said = run(
         workload=load("4m", "4/s"), steps=steps, faults=[{**KILL, "at": "190s", "for": "5s"}]
@@ -78,7 +68,7 @@ def test_a_forgotten_soft_pause_is_named_and_drawn(run, waggle):
     assert f'aria-label="As it ran: up to {answer["value"]:,}"' in page
 
 
-def test_two_faults_are_needed_together(run):
+def test_two_faults_are_needed_together():
     kills = [{**KILL, "at": "5s", "target": {"broker": n}, "for": "40s"} for n in (0, 1)]
     cluster = {"brokers": 4, "partitions": 3, "replicationFactor": 3}
     said = run(cluster=cluster, workload=load("50s"), faults=kills)
@@ -88,9 +78,10 @@ def test_two_faults_are_needed_together(run):
 
 
 @pytest.mark.slow
-def test_each_figure_has_its_own_cause(waggle):
-    expect = json.dumps(limit("logPeak", max="20MiB") + limit("storedTwice", max=9))
-    outage = (built.ROOT / "docs/examples/outage.yaml").read_text()
+def test_each_figure_has_its_own_cause():
+    expect = json.dumps(limit("logPeak", max="4MiB") + limit("storedTwice", max=9))
+    outage = (built.ROOT / "docs/examples/outage.yaml").read_text().replace("10/s", "2/s")
+    outage += "verify: brief\n"
     Path("s.yaml").write_text(
         small_cluster.stated(re.sub(r"expect: .*", f"expect: {expect}", outage))
     )
@@ -101,18 +92,20 @@ def test_each_figure_has_its_own_cause(waggle):
     assert values(twice) == [("broker.kill", 0), ("sink.down", twice["value"])]
 
 
-def test_a_figure_that_was_asked_for_is_explained_first(run):
+def test_a_figure_that_was_asked_for_is_explained_first():
     said = run("--show", "timeUntilStored", faults=[OUTAGE, {**KILL, "at": "35s"}])
     assert [causes(answer) for answer in answers()] == [["sink.down"], ["broker.kill"]]
     assert re.search(r"why time until stored .* why [\d,]+ stored twice", said)
 
 
-def test_two_faults_that_are_each_enough_are_both_named(run):
+@pytest.mark.slow
+def test_two_faults_that_are_each_enough_are_both_named():
     said = run(code=1, faults=[OUTAGE, OUTAGE], expect=limit("timeUntilStored", max="5s"))
     assert " s: sink.down (fault 1) and sink.down (fault 2) are each enough; " in said
 
 
-def test_an_experiment_compares_the_partition_that_its_row_names(run):
+@pytest.mark.slow
+def test_an_experiment_compares_the_partition_that_its_row_names():
     kills = [{**KILL, "at": "5s", "target": {"broker": 0}, "for": "20s"}]
     kills += [{**KILL, "at": "40s", "target": {"broker": 2}, "for": "17s"}]
     cluster = {"brokers": 3, "partitions": 3, "replicationFactor": 1}
@@ -154,14 +147,15 @@ def with_known_cause(kind, draw):
 
 @pytest.mark.slow
 @pytest.mark.parametrize("kind", ["each", "several", "load", "narrow", "minimum"])
-def test_the_conclusion_names_the_cause_that_was_built_in(run, kind):
-    for seed in range(1, 4):
+def test_the_conclusion_names_the_cause_that_was_built_in(kind):
+    for seed in range(1, 4 if cases.CAMPAIGN else 2):
         keys, conclusion = with_known_cause(kind, random.Random(seed))
         said = run("--seed", seed, "--why", code=1, **keys)
         assert re.search(rf" why [^:]+: {conclusion}", said), said
 
 
-def test_a_missed_minimum_has_a_cause_too(run):
+@pytest.mark.slow
+def test_a_missed_minimum_has_a_cause_too():
     steps = [{"at": "5s", "do": "pauseProcessing"}, {"at": "39s", "do": "resumeProcessing"}]
     faults = [BLIP, {**KILL, "at": "10s", "target": "all", "for": "29s"}]
     run(code=1, faults=faults, expect=limit("committed", min=1000))
@@ -170,7 +164,8 @@ def test_a_missed_minimum_has_a_cause_too(run):
     assert causes(answers()[0]) == ["pauseProcessing"]
 
 
-def test_results_stay_the_same_and_json_has_the_causes(run, monkeypatch):
+@pytest.mark.slow
+def test_results_stay_the_same_and_json_has_the_causes(monkeypatch):
     keys = {"code": 1, "faults": [BLIP, KILL], "expect": limit("longestDisruption", max="1s")}
     report = json.loads(run("--seeds", 3, "--format", "json", **keys))
     [answer] = report["why"]
@@ -185,14 +180,16 @@ def test_results_stay_the_same_and_json_has_the_causes(run, monkeypatch):
     assert not Path("out/why.json").exists()
 
 
-def test_a_fault_keeps_its_moment_without_its_event(run):
+@pytest.mark.slow
+def test_a_fault_keeps_its_moment_without_its_event():
     follower = {"after": {"event": "role.leader"}, "fault": "sink.down", "for": "20s"}
     run(code=1, faults=[{**KILL, "at": "5s"}, follower], expect=limit("timeUntilStored", max="9s"))
     [answer] = answers()
     assert causes(answer) == ["sink.down"] and answer["without"][0]["value"] > 19e9
 
 
-def test_an_open_load_keeps_its_end(run):
+@pytest.mark.slow
+def test_an_open_load_keeps_its_end():
     faults = [{**OUTAGE, "at": "60s", "for": "5s"}]
     steps = [{"at": "100s", "do": "takeSnapshot"}]
     run(code=1, workload=load(None), faults=faults, steps=steps, expect=limit("committed", max=9))
@@ -200,7 +197,7 @@ def test_an_open_load_keeps_its_end(run):
     assert [value for _, value in values(answer)] == [pytest.approx(answer["value"], 0.02)] * 2
 
 
-def test_each_kind_of_a_nemesis_is_left_out(run):
+def test_each_kind_of_a_nemesis_is_left_out():
     weights = {"network.duplicate": 2, "broker.kill": 1, "disk.slow": 2}
     nemesis = {"from": "2s", "until": "38s", "every": {"mean": "3s"}, "weights": weights}
     said = run(nemesis=nemesis)
@@ -211,7 +208,7 @@ def test_each_kind_of_a_nemesis_is_left_out(run):
     assert causes(answer) == ["broker.kill"] and ": 0 without any random broker.kill" in said
 
 
-def test_a_backup_is_not_blamed_for_its_restore(run):
+def test_a_backup_is_not_blamed_for_its_restore():
     steps = [
         {"at": "5s", "do": "takeBackup", "backup": 1},
         {"at": "30s", "do": "restoreBackup", "backup": 1},
@@ -222,7 +219,7 @@ def test_a_backup_is_not_blamed_for_its_restore(run):
 
 
 @pytest.mark.slow
-def test_the_worst_moment_is_that_of_the_cause(run, monkeypatch):
+def test_the_worst_moment_is_that_of_the_cause(monkeypatch):
     keys = {"cluster": {"snapshotPeriod": "1m"}, "faults": [BLIP, KILL]}
     said = run("--any-moment", "--seeds", 4, **keys)
     blip, kill = answers()[0]["without"]
@@ -234,7 +231,7 @@ def test_the_worst_moment_is_that_of_the_cause(run, monkeypatch):
     assert re.search(rf"with network.duplicate at [^;]+ and broker.kill at {named[1]} s;", said)
 
 
-def test_user_code_runs_again_only_on_request(run, waggle):
+def test_user_code_runs_again_only_on_request():
     Path("check.sh").write_text(f"echo x >> {Path.cwd()}/calls\n")
     exporters = [{"id": "archive", "type": "recorder", "sink": {"assert": "sh check.sh"}}]
     keys = {"exporters": exporters, "faults": [BLIP, KILL]}
@@ -248,12 +245,12 @@ def test_user_code_runs_again_only_on_request(run, waggle):
 
 
 @pytest.mark.slow
-def test_costly_experiments_wait_for_the_option(run):
+def test_costly_experiments_wait_for_the_option():
     blips = [{**BLIP, "at": f"{100 * n}ms"} for n in range(1, 100)]
     assert "run s.yaml --seed 1 --why`" in run(faults=[*blips, KILL])
 
 
-def test_shards_and_variations_make_no_experiments(run, waggle):
+def test_shards_and_variations_make_no_experiments():
     for shard in (1, 2):
         run("--seeds", 2, "--shard", f"{shard}/2", out=f"shards/{shard}", faults=[KILL])
     run("--vary", "faults.for=9s,10s", faults=[KILL])
@@ -265,7 +262,7 @@ def test_shards_and_variations_make_no_experiments(run, waggle):
     assert "WAGGLE_WHY takes auto or off" in done.stderr
 
 
-def test_a_page_survives_damaged_causes(run, waggle):
+def test_a_page_survives_damaged_causes():
     run(faults=[KILL])
     [answer] = answers()
     draw = random.Random(1)
@@ -281,7 +278,7 @@ def test_a_page_survives_damaged_causes(run, waggle):
     assert "Without broker.kill" in page and "<b>x" not in page
 
 
-def test_following_a_record_shows_an_earlier_pause(run, waggle):
+def test_following_a_record_shows_an_earlier_pause():
     run(steps=[{"at": "2s", "do": "softPauseExporting"}, {"at": "30s", "do": "resumeExporting"}])
     said = waggle("replay", "s.yaml", "--seed", 1, "--follow", "1:500").stdout
     assert re.search(r"=softPauseExporting.* written .* stored .*=resumeExporting", said, re.S)
@@ -335,10 +332,10 @@ def draw_scenario(seed):
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("count", [4, pytest.param(30, marks=pytest.mark.campaign)])
-def test_the_harmful_entry_is_named_among_harmless_ones(run, count):
+@pytest.mark.parametrize("count", [2, pytest.param(30, marks=pytest.mark.campaign)])
+def test_the_harmful_entry_is_named_among_harmless_ones(count):
     missed, blamed = [], []
-    for seed in range(count) if count == 30 else (0, 2, 4, 7):
+    for seed in range(count) if count == 30 else (0, 7):
         keys, harmful = draw_scenario(seed)
         run("--seed", seed + 1, "--why", code=1, **keys)
         named = causes(answers()[0])

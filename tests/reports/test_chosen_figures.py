@@ -5,40 +5,32 @@ import re
 from pathlib import Path
 
 import pytest
-import small_cluster
+from commands import ONE_BROKER, waggle
+from report_case import write_usual
 
-ONE_BROKER = {"brokers": 1, "replicationFactor": 1}
 PAUSE = [{"at": "2s", "do": "pauseExporting"}, {"at": "62s", "do": "resumeExporting"}]
 
 
 def write(rate="2/s", until="70s", **keys):
-    scenario = {
-        "apiVersion": "waggle/v1alpha1",
-        "name": "s",
-        "cluster": ONE_BROKER,
-        "workload": [{"process": "one-task", "rate": rate, "until": until}],
-        "exporters": [{"id": "archive", "type": "recorder"}],
-        "verify": "brief",
-    }
-    Path("s.yaml").write_text(small_cluster.stated(json.dumps(scenario | keys)))
-    return "s.yaml"
+    load = [{"process": "one-task", "rate": rate, "until": until}]
+    return write_usual(**{"cluster": ONE_BROKER, "workload": load} | keys)
 
 
 def headline(done):
     return " ".join(re.match(r".*(\n {5,}\S.*)*", done.stdout)[0].split())
 
 
-def figure_of(waggle, name):
+def figure_of(name):
     row = json.loads(waggle("run", "s.yaml", "--seed", 1, "--format", "json").stdout)["runs"][0]
     return row["usage"]["backlogs"][0][name]
 
 
-def test_a_backlog_says_how_late_its_records_were(waggle):
+def test_a_backlog_says_how_late_its_records_were():
     said = headline(waggle("run", write(steps=PAUSE), "--seed", 1))
-    assert re.search(rf"up to {figure_of(waggle, 'records'):,} records and (59|60) s behind", said)
+    assert re.search(rf"up to {figure_of('records'):,} records and (59|60) s behind", said)
 
 
-def test_the_headline_has_the_largest_backlog_of_all_seeds(waggle):
+def test_the_headline_has_the_largest_backlog_of_all_seeds():
     down = [{"at": "2s", "fault": "sink.down", "exporter": "archive", "for": "60s"}]
     scenario = write(faults=down, anyMoment="timers")
     said = headline(waggle("run", scenario, "--seeds", "1..6", "--out", "out"))
@@ -47,18 +39,18 @@ def test_the_headline_has_the_largest_backlog_of_all_seeds(waggle):
     assert len(backlogs) > 1 and f"up to {max(backlogs):,} records" in said
 
 
-def test_a_pause_is_not_called_an_outage(waggle):
+def test_a_pause_is_not_called_an_outage():
     assert "after the pause ended at 1:02" in waggle("run", write(steps=PAUSE), "--seed", 1).stdout
 
 
-def test_the_delay_is_left_out_if_late_records_were_never_stored(waggle):
+def test_the_delay_is_left_out_if_late_records_were_never_stored():
     down = [{"at": "2s", "fault": "sink.down", "exporter": "archive"}]
     steps = [{"at": "62s", "do": "disableExporter", "exporter": "archive"}]
     said = headline(waggle("run", write(faults=down, steps=steps), "--seed", 1))
     assert re.search(r"archive was up to [\d,]+ records behind", said)
 
 
-def test_failed_scheduled_backups_are_counted(waggle):
+def test_failed_scheduled_backups_are_counted():
     cluster = ONE_BROKER | {"backup": {"store": "simulated", "every": "10s"}}
     denied = [{"at": "15s", "fault": "store.denied", "for": "30s"}]
     said = waggle("run", write(cluster=cluster, faults=denied), "--seed", 1).stdout
@@ -66,7 +58,7 @@ def test_failed_scheduled_backups_are_counted(waggle):
     assert "backup failed" not in waggle("run", write(cluster=cluster), "--seed", 1).stdout
 
 
-def test_a_remedy_names_its_limit(waggle):
+def test_a_remedy_names_its_limit():
     cluster = ONE_BROKER | {"backup": {"store": "simulated"}}
     steps = [{"at": "3s", "do": "takeBackup", "backup": 1}, {"at": "10s", "do": "restoreBackup"}]
     limit = [{"that": "figure", "name": "longestStep", "max": "1h"}]
@@ -76,7 +68,7 @@ def test_a_remedy_names_its_limit(waggle):
 
 
 @pytest.mark.finds_causes
-def test_a_figure_that_needs_the_only_fault_does_not_lack_a_cause(waggle):
+def test_a_figure_that_needs_the_only_fault_does_not_lack_a_cause():
     stop = [{"at": "2s", "fault": "broker.stop", "target": {"broker": 0}, "for": "5s"}]
     limit = [{"that": "figure", "name": "processingRecovery", "max": "1ms"}]
     scenario = write(until="12s", faults=stop, expect=limit)
@@ -84,7 +76,7 @@ def test_a_figure_that_needs_the_only_fault_does_not_lack_a_cause(waggle):
     assert "cannot be measured without broker.stop" in said and "no cause" not in said
 
 
-def test_the_worst_fault_stays_on_a_full_screen(waggle):
+def test_the_worst_fault_stays_on_a_full_screen():
     stops = [
         {"at": f"{at}s", "fault": "broker.stop", "target": {"broker": 0}, "for": f"{length}s"}
         for at, length in ((5, 2), (20, 3), (35, 9))
@@ -95,7 +87,7 @@ def test_the_worst_fault_stays_on_a_full_screen(waggle):
     assert "for 9 s" in said and "for 3 s" not in said
 
 
-def test_the_largest_change_leads(waggle):
+def test_the_largest_change_leads():
     kinds = "steps[0].do=pauseExporting,softPauseExporting"
     done = waggle("run", write(steps=PAUSE), "--seed", 1, "--vary", kinds)
     assert "values of steps[0].do pass" in headline(done)
@@ -105,7 +97,8 @@ def test_the_largest_change_leads(waggle):
 THROTTLING = {"limit": 1000, "throttling": {"enabled": True, "acceptableBacklog": 100}}
 
 
-def test_a_comparison_shows_the_gain_beside_the_cost(waggle):
+@pytest.mark.slow
+def test_a_comparison_shows_the_gain_beside_the_cost():
     cluster = ONE_BROKER | {"exportRate": "50/s", "flowControl": {"write": THROTTLING}}
     write(rate="5/s", cluster=cluster)
     key = "cluster.flowControl.write.enabled"
@@ -118,7 +111,8 @@ def test_a_comparison_shows_the_gain_beside_the_cost(waggle):
     assert said.count("went from") == 2 and "time until stored went from" in said, said
 
 
-def test_an_exporter_that_got_stuck_is_not_faster(waggle):
+@pytest.mark.slow
+def test_an_exporter_that_got_stuck_is_not_faster():
     """Only its first records have a time until stored, and the pause does not delay those."""
     for mode, code in ("none", 0), ("fails", 1):
         faulty = {"id": "archive", "type": "faulty", "args": {"mode": mode, "nth": 3}}
@@ -129,7 +123,7 @@ def test_an_exporter_that_got_stuck_is_not_faster(waggle):
     assert "not comparable" in done.stdout and "better" not in done.stdout, done.stdout
 
 
-def test_show_puts_figures_first(waggle):
+def test_show_puts_figures_first():
     write(until="5s", steps=[{"at": "1s", "do": "takeSnapshot"}])
     show = ["--show", "committed,lost"]
     said = headline(waggle("run", "s.yaml", "--seed", 1, "--out", "a", *show))
@@ -141,7 +135,7 @@ def test_show_puts_figures_first(waggle):
     assert "did you mean `lost`?" in waggle("run", "s.yaml", "--show", "lots", code=2).stderr
 
 
-def test_shown_figures_name_their_scenario_among_several(waggle):
+def test_shown_figures_name_their_scenario_among_several():
     limit = [{"that": "figure", "name": "committed", "max": 1}]
     Path(write(until="2s", name="failing", expect=limit)).rename("t.yaml")
     words = ["run", write(until="2s"), "t.yaml", "--seed", 1, "--shrink", "off"]
@@ -149,28 +143,30 @@ def test_shown_figures_name_their_scenario_among_several(waggle):
     assert re.search("figures +failing: lost 0", said), said
 
 
-def test_show_leaves_out_no_figure_silently(waggle):
+def test_show_leaves_out_no_figure_silently():
     names = re.findall(r"(?m)^ *([a-z]+[A-Z]\w+) ", waggle("list", "--figures").stdout)
     said = waggle("run", write(), "--show", ",".join(names[:17]), code=2).stderr
     assert "at most 16 figures" in said
 
 
 @pytest.mark.slow
-def test_show_puts_figures_of_an_estimate_first(waggle):
+def test_show_puts_figures_of_an_estimate_first():
     words = ["capacity", write(), "--time-budget", "10m", "--show"]
     lines = waggle(*words, "sinkSteadySize,longestOutage").stdout.splitlines()
     assert lines[3].startswith("sink size") and lines[4].startswith("longest outage"), lines
     assert "longestOutage" in waggle(*words, "lost", code=2).stderr
 
 
-def test_a_figure_of_one_partition_names_it(waggle):
+def test_a_figure_of_one_partition_names_it():
     kill = {"at": "2s", "fault": "broker.kill", "target": {"leaderOf": 2}, "for": "40s"}
     cluster = {"brokers": 2, "partitions": 2, "replicationFactor": 1}
     said = headline(waggle("run", write(cluster=cluster, faults=[kill]), "--seed", 1))
     assert "partition 2 had no leader for 4" in said, said
 
 
-def test_the_headline_names_the_limit_and_the_worst_moment_its_cause(waggle):
+@pytest.mark.slow
+@pytest.mark.finds_causes
+def test_the_headline_names_the_limit_and_the_worst_moment_its_cause():
     write(
         rate="1/s",
         until="50s",
@@ -187,7 +183,7 @@ def test_the_headline_names_the_limit_and_the_worst_moment_its_cause(waggle):
     assert "values of backup.every meets the limit on discarded time (max 5 s)" in headline(varied)
 
 
-def test_the_worst_failover_is_given_relative_to_the_distribution(waggle):
+def test_the_worst_failover_is_given_relative_to_the_distribution():
     kill = {"at": "16s..30s", "fault": "broker.kill", "target": {"leaderOf": 1}, "for": "5s"}
     done = waggle("run", write(until="40s", cluster={}, faults=[kill]), "--seeds", 4)
     text = " ".join(done.stdout.split())
@@ -195,7 +191,8 @@ def test_the_worst_failover_is_given_relative_to_the_distribution(waggle):
     assert float(at) - float(after) == pytest.approx(15, abs=1.5)
 
 
-def test_the_account_agrees_with_a_damaged_view(waggle):
+@pytest.mark.slow
+def test_the_account_agrees_with_a_damaged_view():
     write(
         until="20s",
         cluster=ONE_BROKER | {"version": "8.8"},

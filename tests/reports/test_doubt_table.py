@@ -2,10 +2,9 @@
 
 import json
 import re
-import subprocess
 
 import pytest
-from built import WAGGLE
+from commands import waggle
 from doubt_rows import ROWS, TABLE
 from report_case import ROOT
 
@@ -15,10 +14,6 @@ verify: brief
 workload: [{ process: one-task, rate: 1/s, until: 2s }]
 exporters: [{ id: a, type: recorder }]
 """
-
-
-def waggle(*words, cwd=None):
-    return subprocess.run([WAGGLE, *words], cwd=cwd, capture_output=True, text=True, check=False)
 
 
 def is_gap(members):
@@ -32,6 +27,7 @@ def test_each_row_has_its_own_name_a_meaning_and_one_weight():
         assert not is_gap(members) or ".effect" not in members, f"{name} could never be a gap"
 
 
+@pytest.mark.slow
 def test_each_row_is_raised():
     paths = [path for folder in ("sim", "reports") for path in (ROOT / folder).rglob("*.c")]
     text = "".join(path.read_text() for path in paths)
@@ -43,10 +39,12 @@ def test_each_row_is_raised():
 def passed(tmp_path_factory):
     folder = tmp_path_factory.mktemp("doubts")
     (folder / "s.yaml").write_text(SCENARIO)
-    assert waggle("run", "s.yaml", "--seeds", "1", "--out", "out", cwd=folder).returncode == 0
+    waggle("run", "s.yaml", "--seeds", "1", "--out", "out", cwd=folder)
     return (folder / "out/results.json").read_text()
 
 
+@pytest.mark.slow
+@pytest.mark.finds_causes
 def test_the_row_of_a_skipped_check_decides_the_exit_code(passed, tmp_path):
     for macro, _, name, check, members in ROWS:
         if macro == "SKIPPED":
@@ -54,7 +52,7 @@ def test_the_row_of_a_skipped_check_decides_the_exit_code(passed, tmp_path):
             entry = {"check": check, "code": name, "exporter": "a", "reason": "why", "count": 1}
             results["runs"][0]["not_checked"] = [entry]
             (tmp_path / "results.json").write_text(json.dumps(results))
-            done = waggle("report", "results.json", cwd=tmp_path)
+            done = waggle("report", "results.json", cwd=tmp_path, code=None)
             assert done.returncode == (4 if is_gap(members) else 0), name
 
 

@@ -4,16 +4,12 @@ import json
 from pathlib import Path
 
 import pytest
-import small_cluster
+from commands import waggle
+from report_case import ONLY_ACKNOWLEDGES, write_usual
 
 STRICT = ("--require-complete", "--fail-on-warning")
 SECOND = 10**9
 STORE = {"backup": {"store": "simulated"}}
-ACKNOWLEDGES = """import json, sys
-for call in map(json.loads, sys.stdin):
-    actions = [{"do": "ack", "position": call["record"]["position"]}] if "record" in call else []
-    print(json.dumps({"call": call["call"], "result": "ok", "actions": actions}), flush=True)
-"""
 
 
 def load(**keys):
@@ -40,25 +36,16 @@ TWICE, DISK = limit("storedTwice", 10000), limit("diskPeak", "1GiB")
 
 
 def write(keys):
-    scenario = {
-        "apiVersion": "waggle/v1alpha1",
-        "name": "s",
-        "verify": "brief",
-        "workload": load(until="10s"),
-        "exporters": [{"id": "a", "type": "recorder"}],
-    }
-    Path("s.yaml").write_text(small_cluster.stated(json.dumps(scenario | keys)))
-    Path("e.py").write_text(ACKNOWLEDGES)
+    write_usual(
+        **{"workload": load(until="10s"), "exporters": [{"id": "a", "type": "recorder"}]} | keys
+    )
+    Path("e.py").write_text(ONLY_ACKNOWLEDGES)
 
 
-@pytest.fixture
-def run(waggle):
-    def run(*words, code=0):
-        seeds = () if {"--seed", "--seeds"} & {*words} else ("--seed", 1)
-        done = waggle("run", "s.yaml", *seeds, "-j", 1, "--quiet", *words, code=code)
-        return " ".join(done.stdout.split())
-
-    return run
+def run(*words, code=0):
+    seeds = () if {"--seed", "--seeds"} & {*words} else ("--seed", 1)
+    done = waggle("run", "s.yaml", *seeds, "-j", 1, "--quiet", *words, code=code)
+    return " ".join(done.stdout.split())
 
 
 def first_run(folder="out"):
@@ -162,7 +149,7 @@ INCOMPLETE = {
 
 
 @pytest.mark.parametrize("case", INCOMPLETE)
-def test_a_pass_without_evidence_is_incomplete(run, case):
+def test_a_pass_without_evidence_is_incomplete(case):
     keys, gap = INCOMPLETE[case]
     write(keys)
     said = run("--out", "out", code=4)
@@ -240,17 +227,17 @@ COMPLETE = {
 
 
 @pytest.mark.parametrize("case", COMPLETE)
-def test_a_correct_set_up_passes_with_the_strict_options(run, case):
+def test_a_correct_set_up_passes_with_the_strict_options(case):
     write(COMPLETE[case])
     assert run(*STRICT).startswith("PASSED")
 
 
-def test_missing_load_is_also_a_warning(run):
+def test_missing_load_is_also_a_warning():
     write(INCOMPLETE["an outage outlasts the load"][0])
     assert "but the load ended at 10 s" in run("--fail-on-warning", code=1)
 
 
-def test_every_format_says_incomplete(run, waggle):
+def test_every_format_says_incomplete():
     write(INCOMPLETE["an outage outlasts the load"][0])
     formats = ("junit", "md", "html")
     reporters = [word for name in formats for word in ("--reporter", f"{name}={name}")]
@@ -263,7 +250,7 @@ def test_every_format_says_incomplete(run, waggle):
     assert varied.startswith("INCOMPLETE") and "partly without load with 10m" in varied
 
 
-def test_a_fault_that_hits_with_few_seeds_is_complete(run):
+def test_a_fault_that_hits_with_few_seeds_is_complete():
     cut = {"at": "2s", "fault": "network.partition", "target": "random", "for": "3s"}
     write({"cluster": {"brokers": 12}, "workload": load(until="5s"), "faults": [cut]})
     said = run("--seeds", 12, "--out", "out", *STRICT)
@@ -273,13 +260,13 @@ def test_a_fault_that_hits_with_few_seeds_is_complete(run):
     assert said.startswith("PASSED") and f"network.partition hit in {hits} of 12 runs" in said
 
 
-def test_a_fault_that_meets_the_load_with_some_seeds_is_complete(run):
+def test_a_fault_that_meets_the_load_with_some_seeds_is_complete():
     write({"faults": [kill("2s..40s")], "expect": TWICE})
     assert "broker.kill acted under load in " in run("--seeds", 4, *STRICT)
 
 
 @pytest.mark.parametrize("option", STRICT)
-def test_merge_applies_the_options_of_its_shards(run, waggle, option):
+def test_merge_applies_the_options_of_its_shards(option):
     write(INCOMPLETE["an outage outlasts the load"][0])
     for shard in (1, 2):
         words = ("--seeds", 4, "--shard", f"{shard}/2", "--out", f"shards/{shard}")
@@ -289,7 +276,7 @@ def test_merge_applies_the_options_of_its_shards(run, waggle, option):
     assert f"{option} was not met" in waggle("merge", "shards", "--out", "strict", code=1).stdout
 
 
-def test_results_without_actions_still_show_an_idle_fault(run, waggle):
+def test_results_without_actions_still_show_an_idle_fault():
     write({"cluster": STORE, "faults": [{"at": "2s", "fault": "store.away", "for": "2s"}]})
     run("--out", "out", code=4)
     ledger = Path("out/ledger.ndjson")
@@ -318,7 +305,7 @@ OPEN_ENDED = {
 
 
 @pytest.mark.parametrize("case", OPEN_ENDED)
-def test_load_without_until_lasts_until_the_recovery(run, case):
+def test_load_without_until_lasts_until_the_recovery(case):
     write({"workload": load(), "expect": DISK} | OPEN_ENDED[case])
     assert run("--out", "out", *STRICT).startswith("PASSED")
     assert 29 <= end_of("workload") - end_of(case.split()[0]) <= 65
@@ -327,7 +314,7 @@ def test_load_without_until_lasts_until_the_recovery(run, case):
         assert None not in recovery.values()
 
 
-def test_load_without_until_waits_for_a_slow_exporter_but_not_for_a_stuck_one(run):
+def test_load_without_until_waits_for_a_slow_exporter_but_not_for_a_stuck_one():
     slow = {
         "id": "a",
         "type": "recorder",
@@ -343,31 +330,31 @@ def test_load_without_until_waits_for_a_slow_exporter_but_not_for_a_stuck_one(ru
 
 
 @pytest.mark.parametrize(("keys", "seconds"), [({}, 60), ({"duration": "7s"}, 7)])
-def test_load_without_until_and_without_faults(run, keys, seconds):
+def test_load_without_until_and_without_faults(keys, seconds):
     write({"workload": load()} | keys)
     run("--out", "out", *STRICT)
     assert end_of("workload") == seconds
 
 
-def test_load_without_until_follows_each_varied_fault(run):
+def test_load_without_until_follows_each_varied_fault():
     write({"workload": load(), "faults": [outage("1s")], "expect": DISK})
     assert "all 2 values" in run("--vary", "faults.for=5s,3m", *STRICT)
 
 
-def test_an_idle_cluster_needs_load_that_ends(waggle):
+def test_an_idle_cluster_needs_load_that_ends():
     write({"workload": load(), "faults": [kill("5s", idleCluster=True)]})
     said = waggle("run", "s.yaml", code=2).stderr
     assert "faults[0].idleCluster: the cluster is never idle" in said
 
 
-def test_a_crash_under_open_ended_load_is_shrunk_to_a_short_load(waggle):
+def test_a_crash_under_open_ended_load_is_shrunk_to_a_short_load():
     crashes = {"id": "a", "type": "faulty", "args": {"mode": "crashes"}}
     write({"workload": load(), "exporters": [crashes]})
     waggle("shrink", "s.yaml", "--seed", 1)
     assert "until: 1s" in Path("shrunk.yaml").read_text()
 
 
-def test_the_load_of_a_deployment_covers_an_outage_that_is_added_later(run, waggle):
+def test_the_load_of_a_deployment_covers_an_outage_that_is_added_later():
     broker = "services:\n  zeebe:\n    image: camunda/zeebe:8.7.0\n"
     Path("compose.yaml").write_text(broker)
     waggle("init", "--from", "compose.yaml", "--rate", "6/m", "s.yaml")
@@ -376,13 +363,13 @@ def test_the_load_of_a_deployment_covers_an_outage_that_is_added_later(run, wagg
     assert run("--set", "verify=brief", *STRICT).startswith("PASSED")
 
 
-def test_a_backup_schedule_that_is_never_due_is_named_but_complete(run):
+def test_a_backup_schedule_that_is_never_due_is_named_but_complete():
     write({"cluster": {"backup": {"store": "simulated", "every": "1h"}}})
     said = run(*STRICT)
     assert said.startswith("PASSED") and "; no scheduled backup was due" in said
 
 
-def test_a_page_states_no_length_for_load_that_differs_between_seeds(run):
+def test_a_page_states_no_length_for_load_that_differs_between_seeds():
     write({"workload": load(), "faults": [kill("2s..1m")]})
     run("--reporter", "html=page.html")
     assert "per second throughout" in " ".join(Path("page.html").read_text().split())

@@ -1,22 +1,14 @@
 """One HTML file is complete on its own."""
 
-import json
 import re
 import sys
 from pathlib import Path
 
 import pytest
-import small_cluster
+from report_case import ONLY_ACKNOWLEDGES, write_usual
 
 pytestmark = pytest.mark.slow
 SECRET = "c0rrect-horse-battery"
-ACKS_AND_DROPS = """
-import json, sys
-for line in sys.stdin:
-    call = json.loads(line)
-    acks = [{"do": "ack", "position": call["record"]["position"]}] if "record" in call else []
-    print(json.dumps({"call": call["call"], "result": "ok", "actions": acks}), flush=True)
-"""
 
 
 def test_the_page_of_a_card_has_the_timeline_and_the_scenario(waggle):
@@ -31,7 +23,7 @@ def test_the_page_of_a_card_has_the_timeline_and_the_scenario(waggle):
 
 
 def test_that_scenario_has_no_password(waggle):
-    Path("drops.py").write_text(ACKS_AND_DROPS)
+    Path("drops.py").write_text(ONLY_ACKNOWLEDGES)
     words = ("--args", f"password: {SECRET}", "--only", "steady", "--contents", "true")
     waggle("test", *words, "--out", "card", "--", sys.executable, "drops.py", code=1)
     page = Path("card/card.html").read_text()
@@ -41,16 +33,12 @@ def test_that_scenario_has_no_password(waggle):
 def test_every_failing_scenario_of_a_sweep_has_details_and_an_anchor(waggle):
     names = [f"slow-{number}" for number in range(5)]
     for name in names:
-        scenario = {
-            "apiVersion": "waggle/v1alpha1",
-            "name": name,
-            "workload": [{"process": "one-task", "rate": "1/s", "until": "10s"}],
-            "exporters": [{"id": "archive", "type": "recorder"}],
-            "faults": [{"at": "2s", "fault": "sink.down", "for": "5s"}],
-            "expect": [{"that": "figure", "name": "timeUntilStored", "max": "1s"}],
-            "verify": "brief",
-        }
-        Path(f"{name}.yaml").write_text(small_cluster.stated(json.dumps(scenario)))
+        write_usual(
+            [{"process": "one-task", "rate": "1/s", "until": "10s"}],
+            f"{name}.yaml",
+            faults=[{"at": "2s", "fault": "sink.down", "for": "5s"}],
+            expect=[{"that": "figure", "name": "timeUntilStored", "max": "1s"}],
+        )
     waggle("run", *(f"{name}.yaml" for name in names), "--seeds", 2, "--out", "out", code=1)
     page = Path("out/report.html").read_text()
     anchors = re.findall(r'<details[^>]* id="([^"]+)"', page)

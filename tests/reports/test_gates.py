@@ -5,7 +5,8 @@ import re
 from pathlib import Path
 
 import pytest
-import small_cluster
+from commands import waggle
+from report_case import write_usual
 
 KILL = {"at": "5s", "fault": "broker.kill", "target": {"leaderOf": 1}, "for": "15s"}
 RECORDER = {"id": "archive", "type": "recorder"}
@@ -20,35 +21,22 @@ def webhook(strategy):
     return {"id": "alerts", "type": "webhook", "args": {"strategy": strategy}}
 
 
-@pytest.fixture
-def sweep(waggle):
-    def run(out, seeds, code=0, **keys):
-        scenario = {
-            "apiVersion": "waggle/v1alpha1",
-            "name": "s",
-            "workload": [{"process": "one-task", "rate": "1/s", "until": "25s"}],
-            "exporters": [RECORDER],
-            "faults": [KILL],
-            "verify": "brief",
-            **keys,
-        }
-        Path(f"{out}.yaml").write_text(small_cluster.stated(json.dumps(scenario)))
-        waggle("run", f"{out}.yaml", "--seeds", f"1..{seeds}", "--out", out, code=code)
-        return json.loads(Path(out, "results.json").read_text())["runs"]
-
-    return run
+def sweep(out, seeds, code=0, **keys):
+    load = [{"process": "one-task", "rate": "1/s", "until": "25s"}]
+    path = write_usual(
+        path=f"{out}.yaml", **{"name": "s", "workload": load, "faults": [KILL]} | keys
+    )
+    waggle("run", path, "--seeds", f"1..{seeds}", "--out", out, code=code)
+    return json.loads(Path(out, "results.json").read_text())["runs"]
 
 
-@pytest.fixture
-def diff(waggle):
-    def run(gate, *words, code, sides=("a", "b")):
-        done = waggle("diff", *sides, "--fail-if-worse", gate, *words, code=code)
-        return " ".join(done.stdout.split())
-
-    return run
+def diff(gate, *words, code, sides=("a", "b")):
+    done = waggle("diff", *sides, "--fail-if-worse", gate, *words, code=code)
+    return " ".join(done.stdout.split())
 
 
-def test_a_new_loss_fails_with_its_seed(waggle, sweep, diff):
+@pytest.mark.slow
+def test_a_new_loss_fails_with_its_seed():
     sweep("a", 10, **ALERTS, exporters=[webhook("until-delivered")])
     runs = sweep("b", 10, **ALERTS, exporters=[webhook("once")])
     lost = {run["seed"]: run["figures"]["lost"] for run in runs}
@@ -61,7 +49,8 @@ def test_a_new_loss_fails_with_its_seed(waggle, sweep, diff):
     assert "ok --fail-if-worse lost=0" in diff("lost=0", code=0, sides=("b", "a"))
 
 
-def test_a_new_exporter_counts(sweep, diff):
+@pytest.mark.slow
+def test_a_new_exporter_counts():
     safe = {**webhook("until-delivered"), "id": "old"}
     sweep("a", 6, **ALERTS, exporters=[safe])
     sweep("b", 6, **ALERTS, exporters=[safe, webhook("once")])
@@ -71,7 +60,8 @@ def test_a_new_exporter_counts(sweep, diff):
         assert f"ok --fail-if-worse {gate}" in diff(gate, code=0)
 
 
-def test_an_outage_in_some_seeds_fails_and_a_harmless_change_passes(sweep, diff):
+@pytest.mark.slow
+def test_an_outage_in_some_seeds_fails_and_a_harmless_change_passes():
     faults = [{**KILL, "target": "random", "for": "40s"}]
     sweep("a", 12, faults=faults, cluster={"brokers": 6, "replicationFactor": 3})
     runs = sweep("b", 12, faults=faults, cluster={"brokers": 6, "replicationFactor": 2})
@@ -85,7 +75,8 @@ def test_an_outage_in_some_seeds_fails_and_a_harmless_change_passes(sweep, diff)
     assert " ok --fail-if-worse" in diff("timeWithoutLeader=15s", code=0)
 
 
-def test_much_worse_in_each_of_eight_seeds(waggle, sweep, diff):
+@pytest.mark.slow
+def test_much_worse_in_each_of_eight_seeds():
     keys = {
         "workload": [{"process": "one-task", "rate": "2/s", "until": "90s"}],
         "nemesis": {"until": "90s", "every": {"mean": "15s"}, "weights": {"broker.kill": 1}},
@@ -98,7 +89,7 @@ def test_much_worse_in_each_of_eight_seeds(waggle, sweep, diff):
     assert re.search(r"\n +time without leader .*worse", waggle("diff", "a", "b").stdout)
 
 
-def test_too_little_data_is_not_ok(store, diff):
+def test_too_little_data_is_not_ok(store):
     store("a.json", s=by_seed(5, 9, 7, 12))
     store("b.json", s=by_seed(11, 8, 9, 11))
     gate, sides = "timeWithoutLeader=1s", ("a.json", "b.json")
@@ -175,7 +166,7 @@ FOUR = by_seed(5, 5, 5, 5)
         ({"s": by_seed(9)}, {"s": by_seed(9)}, 0, r" ok \S+ \S+=1s "),
     ],
 )
-def test_what_was_not_compared_is_not_ok(store, diff, case):
+def test_what_was_not_compared_is_not_ok(store, case):
     before, after, code, text = case
     store("a.json", **before)
     store("b.json", **after)
@@ -183,7 +174,7 @@ def test_what_was_not_compared_is_not_ok(store, diff, case):
 
 
 @pytest.mark.parametrize("others", [{}, {"other": FOUR}], ids=["alone", "with another"])
-def test_a_renamed_scenario_is_named_and_its_remedy_works(store, diff, others):
+def test_a_renamed_scenario_is_named_and_its_remedy_works(store, others):
     gate, sides = "timeWithoutLeader=1s", ("a.json", "b.json")
     store("a.json", old=FOUR, **others)
     store("b.json", new=by_seed(5, 5, 5, 5, first=11), **others)
@@ -199,7 +190,7 @@ def test_a_renamed_scenario_is_named_and_its_remedy_works(store, diff, others):
         diff(gate, "--renamed", *wrong, code=2, sides=sides)
 
 
-def test_a_new_exporter_without_the_figure_is_undecided(sweep, diff):
+def test_a_new_exporter_without_the_figure_is_undecided():
     args = {"retention": {"enabled": True, "minimumAge": "30d"}}
     search = {"id": "es", "type": "elasticsearch", "args": args}
     sweep("a", 1, exporters=[search])
@@ -211,7 +202,8 @@ def test_a_new_exporter_without_the_figure_is_undecided(sweep, diff):
     assert "=10%; not compared: archive in s" in said
 
 
-def test_figures_are_ordered_by_their_cost(waggle, sweep):
+@pytest.mark.slow
+def test_figures_are_ordered_by_their_cost():
     sweep("a", 10)
     sweep("b", 10, cluster={"electionTimeout": "6s"})
     said = waggle("diff", "a", "b").stdout
@@ -224,7 +216,7 @@ def test_figures_are_ordered_by_their_cost(waggle, sweep):
 STRICT = "--require-complete", "--fail-on-warning"
 
 
-def test_a_removed_exporter_is_named_and_leaves_its_gate_undecided(sweep, diff):
+def test_a_removed_exporter_is_named_and_leaves_its_gate_undecided():
     sweep("a", 2, exporters=[RECORDER, {**RECORDER, "id": "second"}])
     sweep("b", 2)
     said = diff("lost=0", code=4)
@@ -236,7 +228,8 @@ def test_a_removed_exporter_is_named_and_leaves_its_gate_undecided(sweep, diff):
     assert data["scenarios"][0]["removed_exporters"] == ["second"]
 
 
-def test_a_renamed_exporter_is_compared_with_itself(waggle, sweep, diff):
+@pytest.mark.slow
+def test_a_renamed_exporter_is_compared_with_itself():
     sweep("a", 4)
     sweep("b", 4, exporters=[{**RECORDER, "id": "store"}])
     said = diff("lost=0", "--fail-if-worse", "timeUntilStored=50%", *STRICT, code=0)
@@ -254,7 +247,7 @@ SHARED_DISK = {
 RESERVE = "cluster.disk.freeSpace.processing"
 
 
-def test_a_value_that_avoids_a_fault_is_recommended(waggle, sweep):
+def test_a_value_that_avoids_a_fault_is_recommended():
     sweep("a", 1, **SHARED_DISK)
     vary = "run", "a.yaml", "--seed", 1, "--vary"
     said = " ".join(waggle(*vary, f"{RESERVE}=20GiB,4GiB", "--require-complete").stdout.split())
@@ -265,7 +258,7 @@ def test_a_value_that_avoids_a_fault_is_recommended(waggle, sweep):
     waggle(*vary, f"{RESERVE}=4GiB,5GiB", "--require-complete", code=1)
 
 
-def test_a_fault_that_only_misses_the_load_was_not_avoided(waggle, sweep):
+def test_a_fault_that_only_misses_the_load_was_not_avoided():
     sweep("a", 1, **SHARED_DISK)
     words = "--set", "faults.at=30s", "--vary", f"{RESERVE}=20GiB,4GiB", "--format", "json"
     words += "--set", "faults.idleCluster=true"
@@ -274,7 +267,7 @@ def test_a_fault_that_only_misses_the_load_was_not_avoided(waggle, sweep):
     assert [row["result"] for row in rows] == ["passed", "incomplete"]
 
 
-def test_an_avoided_fault_is_better_and_an_idle_one_is_inconclusive(waggle, sweep, diff):
+def test_an_avoided_fault_is_better_and_an_idle_one_is_inconclusive():
     sweep("a", 2, **SHARED_DISK)
     waggle("run", "a.yaml", "--seeds", "1..2", "--set", f"{RESERVE}=4GiB", "--out", "b", code=4)
     said = diff("diskFullTime=0s", *STRICT, code=0)
@@ -286,7 +279,8 @@ def test_an_avoided_fault_is_better_and_an_idle_one_is_inconclusive(waggle, swee
     diff("diskFullTime=0s", "--require-complete", code=1, sides=("b", "b"))
 
 
-def test_a_fault_that_hits_in_some_seeds_decides_between_values(waggle, sweep):
+@pytest.mark.slow
+def test_a_fault_that_hits_in_some_seeds_decides_between_values():
     fault = {"at": "2s", "fault": "network.partition", "target": "random", "for": "25s"}
     sweep("a", 8, faults=[fault], cluster={"brokers": 6})
     vary = "--seeds", 16, "--vary", "cluster.replicationFactor=3,2", "--require-complete"
@@ -294,7 +288,7 @@ def test_a_fault_that_hits_in_some_seeds_decides_between_values(waggle, sweep):
     assert re.match(r"PASSED .* 3 is better than 2: in the worst seed, .* of [23]\d s", said)
 
 
-def test_missing_load_is_in_the_headlines_and_leaves_a_gate_undecided(waggle, sweep, diff):
+def test_missing_load_is_in_the_headlines_and_leaves_a_gate_undecided():
     outage = {"at": "2s", "fault": "sink.down", "for": "5s"}
     keys = {"faults": [outage], "expect": [{"that": "figure", "name": "logPeak", "max": "1GiB"}]}
     sweep("a", 1, **keys)
@@ -305,7 +299,7 @@ def test_missing_load_is_in_the_headlines_and_leaves_a_gate_undecided(waggle, sw
     diff("lost=0", "--require-complete", code=1)
 
 
-def test_a_gate_is_undecided_if_the_second_sweep_lacks_load(sweep, diff):
+def test_a_gate_is_undecided_if_the_second_sweep_lacks_load():
     outage = [{"at": "2s", "fault": "sink.down", "for": "22s"}]
     sweep("a", 2, faults=outage)
     sweep("b", 2, faults=outage, workload=[{"process": "one-task", "rate": "1/s", "until": "5s"}])
@@ -316,7 +310,8 @@ def test_a_gate_is_undecided_if_the_second_sweep_lacks_load(sweep, diff):
     assert "ok --fail-if-worse" in diff("storedTwice=10", "--require-complete", code=0)
 
 
-def test_a_new_scenario_that_fails_is_not_unchanged(waggle, sweep):
+@pytest.mark.slow
+def test_a_new_scenario_that_fails_is_not_unchanged():
     sweep("a", 1)
     failing = {"name": "new", "expect": [{"that": "figure", "name": "committed", "max": 1}]}
     Path("new.yaml").write_text(json.dumps(json.loads(Path("a.yaml").read_text()) | failing))

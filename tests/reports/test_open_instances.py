@@ -6,12 +6,13 @@ import re
 from pathlib import Path
 
 import pytest
+from commands import waggle, write_scenario
 from waiting_models import sequence
 
 pytestmark = pytest.mark.slow
 
 KIB, GIB, DAY = 1 << 10, 1 << 30, 86400
-ONE = {"brokers": 1, "replicationFactor": 1, "exportRate": "600/s"}
+ONE = {"brokers": 1, "replicationFactor": 1, "exportRate": "300/s"}
 VALUES = """orchestration:
   image: { tag: 8.8.3 }
   clusterSize: "1"
@@ -25,29 +26,28 @@ CHEAP = ["--set", "cluster.exportRate=200/s", "--set", "cluster.snapshotPeriod=1
 
 
 def write(**keys):
-    head = {"apiVersion": "waggle/v1alpha1", "name": "s", "verify": "brief", "cluster": ONE}
-    Path("s.yaml").write_text(json.dumps(head | keys))
+    write_scenario({"verify": "brief", "cluster": ONE} | keys, small=False)
 
 
-def capacity(waggle, *words, code=0):
+def capacity(*words, code=0):
     return waggle("capacity", *words, "--time-budget", "10m", code=code).stdout
 
 
-def estimate(waggle, *words, code=0):
-    return json.loads(capacity(waggle, *words, "--format", "json", code=code))
+def estimate(*words, code=0):
+    return json.loads(capacity(*words, "--format", "json", code=code))
 
 
-def run(waggle, *words, code=0):
+def run(*words, code=0):
     waggle("run", "s.yaml", "--seed", 1, "-j", 1, "--quiet", "--out", "out", *words, code=code)
     return json.loads(Path("out/results.json").read_text())["runs"][0]
 
 
-def test_instances_that_wait_five_days_need_rate_times_lifetime_times_size(waggle):
+def test_instances_that_wait_five_days_need_rate_times_lifetime_times_size():
     Path("p.bpmn").write_text(sequence("work", "P5D", "work"))
     load = {"process": "p", "rate": "1/s", "variables": "50KiB"}
     cluster = ONE | {"disk": {"size": "16GiB"}}
     write(cluster=cluster, processes=[{"bpmn": "p.bpmn"}], workload=[load], duration="30d")
-    answer = estimate(waggle, "s.yaml")
+    answer = estimate("s.yaml")
     assert answer["snapshot_bytes"] == pytest.approx(5 * DAY * (50 * KIB + 6500), rel=0.02)
     assert DAY < answer["full_without_outage_ns"] / 1e9 < 5 * DAY
     assert not answer["rejects_from_start"]
@@ -66,7 +66,7 @@ def test_instances_that_wait_five_days_need_rate_times_lifetime_times_size(waggl
     ],
     ids=["no-worker", "pause", "free-space", "enough"],
 )
-def test_a_run_and_an_estimate_agree_on_whether_the_disks_fill(waggle, keys, verdict):
+def test_a_run_and_an_estimate_agree_on_whether_the_disks_fill(keys, verdict):
     load = {"process": "one-task", "rate": "5/s", "until": "12s"} | keys.get("load", {})
     write(
         cluster=ONE | {"disk": {"size": keys.get("disk", "32GiB")}},
@@ -75,8 +75,8 @@ def test_a_run_and_an_estimate_agree_on_whether_the_disks_fill(waggle, keys, ver
         expect=[{"that": "figure", "name": "diskFullTime", "max": "0s"}],
         **{key: keys[key] for key in keys if key == "steps"},
     )
-    assert re.search(verdict, capacity(waggle, "s.yaml", "--outage", "1s").splitlines()[2])
-    run(waggle, code=4 if keys else 0)
+    assert re.search(verdict, capacity("s.yaml", "--outage", "1s").splitlines()[2])
+    run(code=4 if keys else 0)
 
 
 @pytest.mark.parametrize(
@@ -87,10 +87,10 @@ def test_a_run_and_an_estimate_agree_on_whether_the_disks_fill(waggle, keys, ver
     ],
     ids=["levels-off", "endless"],
 )
-def test_the_chart_reaches_the_day_on_which_the_disks_are_full(waggle, load, days):
+def test_the_chart_reaches_the_day_on_which_the_disks_are_full(load, days):
     cluster = ONE | {"disk": {"size": "16GiB"}}
     write(cluster=cluster, workload=[{"process": "one-task", "until": "1h"} | load])
-    answer = estimate(waggle, "s.yaml", *CHEAP, "--reporter", "html=p.html")
+    answer = estimate("s.yaml", *CHEAP, "--reporter", "html=p.html")
     full = answer["full_without_outage_ns"] / 1e9 / DAY
     assert full > days
     ticks = re.findall(r'<text x="([\d.]+)%" y="14"[^>]*>(\d+)<', Path("p.html").read_text())
@@ -98,19 +98,19 @@ def test_the_chart_reaches_the_day_on_which_the_disks_are_full(waggle, load, day
     assert full < 100 * day / percent
 
 
-def test_an_operator_asks_in_one_command(waggle):
+def test_an_operator_asks_in_one_command():
     Path("values.yaml").write_text(VALUES)
     Path("models").mkdir()
     Path("models/p.bpmn").write_text(sequence("user"))
     load = ["--rate", "20000/d", "--variables", "8KiB"]
-    said = capacity(waggle, "values.yaml", "models/p.bpmn", *load, *CHEAP)
+    said = capacity("values.yaml", "models/p.bpmn", *load, *CHEAP)
     assert re.search(r"open instances +assumed to end within seconds.* set --lifetime", said)
     assert "one task" not in said
     Path("plans").mkdir()
     files = ["--from", "values.yaml", "--from", "models/p.bpmn"]
     waggle("init", *files, *load, "--lifetime", "5d", "plans/s.yaml")
     assert "../models/p.bpmn" in Path("plans/s.yaml").read_text()
-    answer = estimate(waggle, "plans/s.yaml", *CHEAP)
+    answer = estimate("plans/s.yaml", *CHEAP)
     assert answer["open_instances"]["count"] == pytest.approx(100_000, rel=0.01)
     assert answer["snapshot_bytes"] == pytest.approx(100_000 * (8 * KIB + 6500), rel=0.05)
     assert answer["sinks"][0]["kept_ms"] >= 35 * DAY * 1000  # retention begins when they end
@@ -127,23 +127,23 @@ def test_an_operator_asks_in_one_command(waggle):
         (["init", "--lifetime", "5d"], "need --from"),
     ],
 )
-def test_a_wrong_model_or_lifetime_is_rejected(waggle, words, message):
+def test_a_wrong_model_or_lifetime_is_rejected(words, message):
     Path("values.yaml").write_text(VALUES)
     Path("bad.bpmn").write_text("<definitions")
     write(workload=[{"process": "one-task", "rate": "1/s"}])
     assert message in waggle(*words, code=2).stderr
 
 
-def test_the_search_engine_holds_replicas_and_optimize_is_named(waggle):
+def test_the_search_engine_holds_replicas_and_optimize_is_named():
     Path("values.yaml").write_text(VALUES + "  index: { replicas: 2 }\n" + VOLUMES)
-    answer = estimate(waggle, "values.yaml", "--rate", "1/s", *CHEAP)
+    answer = estimate("values.yaml", "--rate", "1/s", *CHEAP)
     assert answer["search_engines"][0]["steady_bytes"] == 3 * answer["sinks"][0]["steady_bytes"]
     Path("values.yaml").write_text(VALUES + VOLUMES + "optimize: { enabled: true }\n")
     waggle("init", "--from", "values.yaml", "with.yaml")
     assert re.search(r"indices of Optimize.*ignored: true", Path("with.yaml").read_text(), re.S)
 
 
-def test_a_full_restart_delivers_no_more_again_than_estimated(waggle):
+def test_a_full_restart_delivers_no_more_again_than_estimated():
     cluster = {"partitions": 2, "snapshotPeriod": "2m", "exportRate": "300/s"}
     stop = {"at": "175s", "fault": "broker.kill", "target": "all", "for": "5s"}
     write(
@@ -153,8 +153,8 @@ def test_a_full_restart_delivers_no_more_again_than_estimated(waggle):
         faults=[stop],
         anyMoment="off",
     )
-    (expected,) = estimate(waggle, "s.yaml")["failover_duplicates"]
-    again = run(waggle)["records"]["duplicates"]
+    (expected,) = estimate("s.yaml")["failover_duplicates"]
+    again = run()["records"]["duplicates"]
     assert 2 * expected["max"] < again <= expected["full_restart_max"] < 2 * again
 
 
@@ -178,13 +178,13 @@ def draw_deployment(seed):
 
 
 @pytest.mark.parametrize(
-    "seed", [1, 2, *(pytest.param(n, marks=pytest.mark.costly) for n in range(3, 31))]
+    "seed", [2, *(pytest.param(n, marks=pytest.mark.campaign) for n in (1, *range(3, 31)))]
 )
-def test_the_steady_state_agrees_with_an_exact_run(waggle, seed):
+def test_the_steady_state_agrees_with_an_exact_run(seed):
     keys, load = draw_deployment(seed)
     write(**keys, workload=[load])
-    answer = estimate(waggle, "s.yaml")
-    peak = max(broker["used_bytes"]["peak"] for broker in run(waggle)["usage"]["brokers"])
+    answer = estimate("s.yaml")
+    peak = max(broker["used_bytes"]["peak"] for broker in run()["usage"]["brokers"])
     snapshots = 1 + 1 / answer["measured"]["replicas"]  # one replica has two at a time
     simulated = answer["steady_bytes"] - snapshots * answer["open_instances"]["unsimulated_bytes"]
     print(f"estimate over exact run: {simulated / peak:.3f}")

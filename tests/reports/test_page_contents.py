@@ -7,7 +7,8 @@ import shlex
 from pathlib import Path
 
 import pytest
-import small_cluster
+from commands import waggle
+from report_case import write_usual
 
 pytestmark = pytest.mark.no_extra_runs
 
@@ -19,16 +20,8 @@ UNITS = {"B": 1, "KiB": 1 << 10, "MiB": 1 << 20, "GiB": 1 << 30}
 
 
 def write(name="s", rate="2/s", until="15s", **keys):
-    scenario = {
-        "apiVersion": "waggle/v1alpha1",
-        "name": name,
-        "workload": [{"process": "one-task", "rate": rate, "until": until}],
-        "exporters": [{"id": "archive", "type": "recorder"}],
-        "verify": "brief",
-    }
-    text = small_cluster.stated(json.dumps(scenario | keys, indent=1))
-    Path(f"{name}.yaml").write_text(text)
-    return f"{name}.yaml"
+    load = [{"process": "one-task", "rate": rate, "until": until}]
+    return write_usual(path=f"{name}.yaml", **{"workload": load} | keys)
 
 
 def words(markup):
@@ -39,7 +32,7 @@ def read(path):
     return re.sub(r"(?s)<(style|script).*?</\1>", "", Path(path).read_text())
 
 
-def run_once(waggle, *more, code=0):
+def run_once(*more, code=0):
     """The page and the result of one seed."""
     options = "--seed", 1, "--out", "out", "--reporter", "html=page.html"
     waggle("run", "s.yaml", *options, *more, code=code)
@@ -65,14 +58,14 @@ def section(page, heading):
 
 
 @pytest.fixture
-def sweep(waggle):
+def sweep():
     """Five seeds that fail, in a folder whose name needs quotes."""
     write(until="8s", faults=[OUTAGE], expect=TOO_SLOW)
     waggle("run", "s.yaml", "--seeds", 5, "--out", "my out", code=1)
     return Path("my out/report.html")
 
 
-def test_three_seeds_have_details_and_the_others_a_command(waggle, sweep):
+def test_three_seeds_have_details_and_the_others_a_command(sweep):
     before = sweep.read_text()
     shown = re.findall(r'<details[^>]* id="s-(\d+)"', before)
     commands = re.findall('<code class="soft">(waggle report [^<]+)', before)
@@ -87,7 +80,7 @@ def test_three_seeds_have_details_and_the_others_a_command(waggle, sweep):
     assert sweep.read_text() == before
 
 
-def test_a_page_beside_its_results_names_no_absolute_path(waggle):
+def test_a_page_beside_its_results_names_no_absolute_path():
     write(until="8s", faults=[OUTAGE], expect=TOO_SLOW)
     folder = Path("out").resolve()
     waggle("run", "s.yaml", "--seeds", 4, "--out", folder, code=1)
@@ -96,7 +89,7 @@ def test_a_page_beside_its_results_names_no_absolute_path(waggle):
     assert "waggle report . --scenario s --seed" in page and "in the folder of this page" in page
 
 
-def test_the_commands_of_a_page_name_its_file_of_results(waggle):
+def test_the_commands_of_a_page_name_its_file_of_results():
     write(until="8s", faults=[OUTAGE], expect=TOO_SLOW)
     file = Path("nightly.json").resolve()
     file.write_text(waggle("run", "s.yaml", "--seeds", 4, "--format", "json", code=1).stdout)
@@ -104,7 +97,7 @@ def test_the_commands_of_a_page_name_its_file_of_results(waggle):
     assert f"waggle report {file} --scenario s --seed" in page
 
 
-def test_the_next_sweep_removes_only_the_pages_that_waggle_wrote(waggle, sweep):
+def test_the_next_sweep_removes_only_the_pages_that_waggle_wrote(sweep):
     own = Path(waggle("report", "my out", "--scenario", "s", code=1).stdout.strip())
     mine = sweep.with_name("report-mine.html")
     mine.write_text("mine")
@@ -112,7 +105,7 @@ def test_the_next_sweep_removes_only_the_pages_that_waggle_wrote(waggle, sweep):
     assert (own.exists(), mine.read_text()) == (False, "mine")
 
 
-def test_each_earlier_sweep_is_named_and_compared(waggle):
+def test_each_earlier_sweep_is_named_and_compared():
     write(until="5s")
     for name, interval in ("a", "2s"), ("b", "3s"), ("c", "4s"):
         setting = f"cluster.distributionInterval={interval}"
@@ -163,9 +156,9 @@ def check_lag(markup):
 
 @pytest.mark.slow
 @pytest.mark.parametrize("kind", KINDS_OF_RUNS)
-def test_headings_rows_and_charts_have_the_figures_of_the_result(waggle, kind):
+def test_headings_rows_and_charts_have_the_figures_of_the_result(kind):
     write(**KINDS_OF_RUNS[kind])
-    page, run = run_once(waggle)
+    page, run = run_once()
     charts = re.findall(r"(?s)log size in partition (\d+)(.*?</details>)", page)
     assert len(charts) == len({log["partition"] for log in run["retention"]})
     for number, markup in charts:
@@ -191,9 +184,9 @@ def test_headings_rows_and_charts_have_the_figures_of_the_result(waggle, kind):
         assert 'class="veil"' in section(page, "The log grew")
 
 
-def test_the_disks_have_the_figures_of_the_result(waggle):
+def test_the_disks_have_the_figures_of_the_result():
     write(**SHORT_OUTAGE, cluster={"disk": {"size": "8MiB"}, "brokers": 4, "partitions": 2})
-    page, run = run_once(waggle)
+    page, run = run_once()
     peaks = [each["used_bytes"]["peak"] for each in run["usage"]["brokers"]]
     markup = section(page, "[^<]*Brokers used")
     assert f"used up to {size(max(peaks))} of {size(run['usage']['disk_bytes'])}" in words(markup)
@@ -204,9 +197,9 @@ def test_the_disks_have_the_figures_of_the_result(waggle):
     ]
 
 
-def test_the_heading_is_about_the_same_log_as_the_summary(waggle):
+def test_the_heading_is_about_the_same_log_as_the_summary():
     write(until="5s")
-    run_once(waggle)
+    run_once()
     results = json.loads(Path("out/results.json").read_text())
     largest, smaller, _ = results["runs"][0]["retention"]
     largest["log_bytes"]["peak"] *= 2
@@ -217,11 +210,11 @@ def test_the_heading_is_about_the_same_log_as_the_summary(waggle):
     assert not re.search("held by|No exporter delayed", section(page, "The log grew"))
 
 
-def test_a_fault_without_effect_is_marked_with_its_line_and_the_reason(waggle):
+def test_a_fault_without_effect_is_marked_with_its_line_and_the_reason():
     first = KILL | {"at": "3s", "target": {"broker": 0}, "for": "8s"}
     write(faults=[first, first | {"at": "5s"}])
     line = Path("s.yaml").read_text().splitlines().index('   "at": "5s",')  # that of its brace
-    page, _ = run_once(waggle, code=4)
+    page, _ = run_once(code=4)
     said = words(page)
     assert f"broker.kill at 0:05 had no effect (line {line}): its broker was already down" in said
     assert f"hit nothing (line {line}): its broker was already down" in said
@@ -236,19 +229,19 @@ def test_a_fault_without_effect_is_marked_with_its_line_and_the_reason(waggle):
     assert re.findall(r'<dt class="good">(\w+)', both) == ["passed"]
 
 
-def test_each_repetition_of_a_fault_without_effect_is_marked(waggle):
+def test_each_repetition_of_a_fault_without_effect_is_marked():
     first = KILL | {"at": "2s", "target": {"broker": 0}, "for": "12s"}
     second = {"at": "4s", "fault": "broker.stop", "for": "1s", "target": {"broker": 0}}
     write(faults=[first, second | {"repeat": {"count": 2, "every": "3s"}}])
-    page, _ = run_once(waggle, code=4)
+    page, _ = run_once(code=4)
     assert re.findall(r'<rect class="(\w+)"[^>]*><title>broker 0 stop', page) == ["hollow"] * 2
 
 
 @pytest.mark.slow
-def test_of_twelve_partitions_damaged_ones_are_drawn(waggle):
+def test_of_twelve_partitions_damaged_ones_are_drawn():
     faults = [KILL | {"target": {"leaderOf": 11}}]
     write(rate="12/s", cluster={"partitions": 12}, exporters=TWO_EXPORTERS, faults=faults)
-    page, run = run_once(waggle)
+    page, run = run_once()
     again = {each["partition"]: each["count"] for each in run["duplicates"]}
     drawn = [int(number) for number in re.findall(r"log size in partition (\d+)", page)]
     assert len(drawn) == 3 and 11 in drawn and all(again[number] for number in drawn)
@@ -257,9 +250,9 @@ def test_of_twelve_partitions_damaged_ones_are_drawn(waggle):
 
 
 @pytest.mark.finds_causes
-def test_an_empty_plot_has_no_label_of_its_scale(waggle):
+def test_an_empty_plot_has_no_label_of_its_scale():
     write(faults=[KILL])
-    page, run = run_once(waggle, "--why")
+    page, run = run_once("--why")
     again = f"{run['figures']['delivered_again']:,}"
     assert rows_of(section(page, "Records delivered again, so far"))[:2] == [
         ("As it ran", f"up to {again}", again),
@@ -267,7 +260,7 @@ def test_an_empty_plot_has_no_label_of_its_scale(waggle):
     ]
 
 
-def test_a_plot_of_moments_has_a_vertical_scale(waggle):
+def test_a_plot_of_moments_has_a_vertical_scale():
     limit = {"that": "figure", "name": "storedTwice", "max": 900}
     write(faults=[KILL | {"at": "3s..9s"}], expect=[limit])
     waggle("run", "s.yaml", "--seeds", 3, "--reporter", "html=page.html")
@@ -277,7 +270,7 @@ def test_a_plot_of_moments_has_a_vertical_scale(waggle):
 
 @pytest.mark.slow
 @pytest.mark.shrinks_and_repeats
-def test_a_card_follows_one_record(waggle):
+def test_a_card_follows_one_record():
     options = "--args", "mode: acks-early", "--only", "sink-down", "--out", "card"
     said = waggle("test", "faulty", *options, "--verbose", "--junit", "j.xml", code=1).stdout
     record = re.search(r"--follow 1:(\d+)", said)[1]
@@ -292,7 +285,7 @@ def test_a_card_follows_one_record(waggle):
 
 
 @pytest.mark.slow
-def test_a_case_names_the_followed_record_if_no_violation_does(waggle):
+def test_a_case_names_the_followed_record_if_no_violation_does():
     command = "test", "faulty", "--args", "mode: acks-early", "--quick", "--only", "long-outage"
     record = re.search(r"--follow 1:(\d+)", waggle(*command, code=1).stdout)[1]
     stored = json.loads(waggle(*command, "--format", "json", code=1).stdout)

@@ -3,10 +3,9 @@
 import html
 import json
 import re
-import subprocess
 
 import pytest
-from built import WAGGLE
+from commands import waggle
 from report_case import ROOT, STORED
 
 ROWS = re.findall(
@@ -32,10 +31,6 @@ RAISED = (
 )
 
 
-def waggle(*words):
-    return subprocess.run([WAGGLE, *words], capture_output=True, text=True, check=False)
-
-
 def test_each_reason_that_the_sources_raise_has_a_row():
     """A debug build checks those that a test provokes; this also finds the others."""
     raised = {
@@ -50,10 +45,12 @@ def test_each_reason_that_the_sources_raise_has_a_row():
 
 def test_each_row_is_used():
     text = "".join(SOURCES.values())
-    used = {name for code, _, name in ROWS if f'"{name}"' in text or f"REASON_{code}" in text}
+    texts, codes = set(re.findall(r'"([\w-]+)(?=")', text)), set(re.findall(r"REASON_(\w+)", text))
+    used = {name for code, _, name in ROWS if name in texts or code in codes}
     assert used == {name for _, _, name in ROWS}
 
 
+@pytest.mark.slow
 def test_only_old_files_compare_a_violation_with_a_literal():
     comparison = r'\b(?:strn?cmp|is\w*)\([^,;]*(?:->|\.)(?:invariant|reason|reason\.id), "[a-z]'
     found = {path for path, text in SOURCES.items() if re.search(comparison, text)}
@@ -75,15 +72,13 @@ def test_only_old_files_compare_a_violation_with_a_literal():
 @pytest.mark.details
 def test_explain_describes_a_reason(word, parts):
     done = waggle("explain", word)
-    assert done.returncode == 0, done.stderr
     assert [part for part in parts if part not in done.stdout] == []
 
 
 def test_explain_rejects_a_wrong_reason():
-    assert "did you mean lines-missing?" in waggle("explain", "line-missing").stderr
+    assert "did you mean lines-missing?" in waggle("explain", "line-missing", code=2).stderr
     for word in ("liveness/lines-missing", "sink-state/line-missing"):
-        done = waggle("explain", word)
-        assert done.returncode == 2
+        done = waggle("explain", word, code=2)
         assert "did you mean sink-state/lines-missing?" in done.stderr
 
 
@@ -105,7 +100,6 @@ def test_a_scenario_that_tolerates_an_unknown_reason_gets_a_warning(reason, help
         " reason: x }]\n"
     )
     done = waggle("check", tmp_path / "s.yaml")
-    assert done.returncode == 0, done.stderr
     assert ("tolerates nothing" in done.stderr) == (help_text is not None)
     assert (help_text or "") in done.stderr
 
@@ -125,8 +119,9 @@ def test_a_scenario_that_tolerates_an_unknown_reason_gets_a_warning(reason, help
     ],
 )
 def test_a_known_failure_with_an_unknown_name_is_a_usage_error(command, failures, message):
-    done = waggle(*command, "recorder", "--known-failure", f"* {failures} because of a typo")
-    assert done.returncode == 2
+    done = waggle(
+        *command, "recorder", "--known-failure", f"* {failures} because of a typo", code=2
+    )
     assert message in done.stderr
 
 
@@ -138,8 +133,7 @@ def test_a_stored_result_with_an_unknown_name_opens(key, tmp_path):
     for violation in violations:
         violation[key] = "of-a-later-version"
     (tmp_path / "results.json").write_text(json.dumps(results))
-    done = waggle("report", tmp_path, "--out", "-")
-    assert done.returncode == 1, done.stderr  # the verdict of the stored runs
+    done = waggle("report", tmp_path, "--out", "-", code=1)  # the verdict of the stored runs
     assert html.escape(violations[0]["message"][:40], quote=False) in done.stdout
 
 

@@ -7,6 +7,7 @@ from pathlib import Path
 from xml.etree import ElementTree
 
 import pytest
+from commands import waggle, write_scenario
 
 pytestmark = pytest.mark.no_extra_runs
 
@@ -18,9 +19,13 @@ SCHEDULE = STORE | {"backup": {"store": "simulated", "every": "10s"}}
 
 
 def write(**keys):
-    scenario = {"apiVersion": "waggle/v1alpha1", "name": "s", "verify": "brief", "anyMoment": "off"}
-    scenario |= {"cluster": {"preset": "small"}, "workload": [LOAD], **keys}
-    Path("s.yaml").write_text(json.dumps(scenario, indent=1))
+    usual = {
+        "verify": "brief",
+        "anyMoment": "off",
+        "cluster": {"preset": "small"},
+        "workload": [LOAD],
+    }
+    write_scenario(usual | keys, small=False)
 
 
 def limit(name, most):
@@ -37,19 +42,15 @@ def backup(seconds, number):
     return {"at": f"{seconds}s", "do": "takeBackup", "backup": number}
 
 
-@pytest.fixture
-def run(waggle):
-    def simulate(*words, code=0, **keys):
-        write(**keys)
-        done = waggle("run", "s.yaml", "--seed", 1, "--out", "out", *words, code=code)
-        result = json.loads(Path("out/results.json").read_text())["runs"][0]
-        return result["usage"].get("service_levels", {}) | {"screen": " ".join(done.stdout.split())}
-
-    return simulate
+def run(*words, code=0, **keys):
+    write(**keys)
+    done = waggle("run", "s.yaml", "--seed", 1, "--out", "out", *words, code=code)
+    result = json.loads(Path("out/results.json").read_text())["runs"][0]
+    return result["usage"].get("service_levels", {}) | {"screen": " ".join(done.stdout.split())}
 
 
 @pytest.fixture
-def trace(waggle):
+def trace():
     def replay():
         done = waggle("replay", "s.yaml", "--seed", 1, "--trace-format", "ndjson")
         return [json.loads(line) for line in done.stdout.splitlines()]
@@ -69,7 +70,7 @@ def assert_percentiles(measured, times, slack=0):
 
 
 @pytest.mark.parametrize("faults", [[], [KILL]], ids=["calm", "failover"])
-def test_latencies_are_those_of_the_trace(run, trace, faults):
+def test_latencies_are_those_of_the_trace(trace, faults):
     measured = run(faults=faults)["requests"]
     sent, times = {}, {}
     for event in trace():
@@ -107,14 +108,14 @@ def exported_durations():
 ARCHIVE = [{"id": "archive", "type": "ndjson"}]
 
 
-def test_durations_across_an_outage_are_those_of_the_records_and_meet_a_limit(run):
+def test_durations_across_an_outage_are_those_of_the_records_and_meet_a_limit():
     keys = waiting("1s") | {"exporters": ARCHIVE}
     result = run(**keys, faults=[KILL], expect=[limit("instanceDurationP99", "2m")])
     assert_percentiles(result["instances"], exported_durations()[0], slack=20 * MS)
     assert result["instances"]["p99_ns"] > 1.5 * SECOND
 
 
-def test_called_instances_do_not_count_and_skipped_time_does(run):
+def test_called_instances_do_not_count_and_skipped_time_does():
     names = ("caller", "called")
     processes = [{"bpmn": f"builtin:sample-{name}"} for name in names]
     load = LOAD | {"process": "Invoice", "until": "4s"}
@@ -124,27 +125,27 @@ def test_called_instances_do_not_count_and_skipped_time_does(run):
     assert_percentiles(measured, times, slack=20 * MS)
 
 
-def test_rejected_requests_do_not_look_fast(run):
+def test_rejected_requests_do_not_look_fast():
     pause = [{"at": "2s", "do": "pauseProcessing"}, {"at": "30s", "do": "resumeProcessing"}]
     expect = [limit("requestLatencyMedian", "1h")]
     said = run(**waiting("1s"), steps=pause, expect=expect, code=1)["screen"]
     assert "more than half of the requests failed" in said
 
 
-def test_junit_names_a_missed_percentile(run):
+def test_junit_names_a_missed_percentile():
     expect = [limit("instanceDurationMedian", "100ms")]
     run("--reporter", "junit=r.xml", **waiting("1s"), expect=expect, code=1)
     (failure,) = ElementTree.parse("r.xml").iter("failure")
     assert "the median duration of instances was" in failure.attrib["message"]
 
 
-def test_a_percentile_among_open_instances_is_unbounded_in_comparisons(waggle):
+def test_a_percentile_among_open_instances_is_unbounded_in_comparisons():
     write(**waiting("1s"), expect=[limit("instanceDurationP99", "1m")])
     said = waggle("run", "s.yaml", "--seed", 1, "--vary", "workload.0.poison=0%,20%", code=1).stdout
     assert re.search(r"20%.* unbounded", said)
 
 
-def test_a_stored_percentile_among_open_instances_has_no_value_in_a_diff(waggle):
+def test_a_stored_percentile_among_open_instances_has_no_value_in_a_diff():
     for out, poison, code in ("before", "0%", 0), ("after", "20%", 1):
         write(**waiting("1s", poison=poison), expect=[limit("instanceDurationP99", "1m")])
         waggle("run", "s.yaml", "--seed", 1, "--out", out, code=code)
@@ -152,14 +153,14 @@ def test_a_stored_percentile_among_open_instances_has_no_value_in_a_diff(waggle)
     assert "in the second sweep: the instance duration p99 is unknown" in said
 
 
-def test_instances_that_stay_open_do_not_look_fast(run):
+def test_instances_that_stay_open_do_not_look_fast():
     keys = waiting("1s", poison="20%") | {"exporters": ARCHIVE}
     result = run(**keys, expect=[limit("instanceDurationP99", "1h")], code=1)
     assert "more than 1% of the instances never completed" in result["screen"]
     assert_percentiles(result["instances"], exported_durations()[0], slack=20 * MS)
 
 
-def test_a_restore_counts_no_instance_twice_and_leaves_discarded_ones_unfinished(run, trace):
+def test_a_restore_counts_no_instance_twice_and_leaves_discarded_ones_unfinished(trace):
     steps = [backup(5, 1), {"at": "12s", "do": "restoreBackup", "backup": 1}]
     measured = run(**waiting("2s"), cluster=STORE, steps=steps)["instances"]
     replies = [event.get("record") for event in trace() if event["kind"] == "REPLY"]
@@ -167,7 +168,7 @@ def test_a_restore_counts_no_instance_twice_and_leaves_discarded_ones_unfinished
     assert 0 < measured["unfinished"] < measured["count"] / 3
 
 
-def test_the_age_of_backups_is_that_of_the_trace(run, trace):
+def test_the_age_of_backups_is_that_of_the_trace(trace):
     denied = {"at": "9s", "fault": "store.denied", "for": "5s"}
     steps = [backup(2, 1), backup(10, 2), backup(20, 3)]
     tolerate = [{"untested": "failed-step", "reason": "the store denies it"}]
@@ -192,7 +193,7 @@ def test_the_age_of_backups_is_that_of_the_trace(run, trace):
     ],
     ids=["denied", "slow"],
 )
-def test_an_open_load_waits_only_for_a_backup_that_is_being_taken(run, fault, failed, age):
+def test_an_open_load_waits_only_for_a_backup_that_is_being_taken(fault, failed, age):
     tolerate = [{"untested": "failed-step", "reason": "the store denies it"}] * failed
     keys = {"faults": [{"at": "9s"} | fault], "steps": [backup(2, 1), backup(10, 2)]}
     load = [{"process": "one-task", "rate": "1/s"}]
@@ -200,7 +201,7 @@ def test_an_open_load_waits_only_for_a_backup_that_is_being_taken(run, fault, fa
     assert measured["failed"] == failed and measured["greatest_age_ns"] // SECOND in age
 
 
-def test_a_limit_on_the_age_can_be_added_to_a_scenario_of_0_10(run):
+def test_a_limit_on_the_age_can_be_added_to_a_scenario_of_0_10():
     keys = {"faults": [{"at": "9s", "fault": "store.denied", "for": "5s"}], "writtenFor": "0.10.0"}
     keys |= {"steps": [backup(2, 1), backup(10, 2)], "cluster": STORE}
     keys |= {"tolerate": [{"untested": "failed-step", "reason": "the store denies it"}]}
@@ -208,20 +209,20 @@ def test_a_limit_on_the_age_can_be_added_to_a_scenario_of_0_10(run):
     assert run(workload=load, expect=[limit("backupAge", "1m")], **keys)["backups"]["failed"] == 1
 
 
-def test_a_deleted_backup_no_longer_counts(run):
+def test_a_deleted_backup_no_longer_counts():
     steps = [backup(2, 1), backup(10, 2), {"at": "18s", "do": "deleteBackup", "backup": 2}]
     measured = run(cluster=STORE, steps=steps)["backups"]
     assert measured == {"requested": 2, "failed": 0, "greatest_age_ns": 18 * SECOND}
 
 
-def test_the_age_starts_again_with_a_purge(run):
+def test_the_age_starts_again_with_a_purge():
     steps = [backup(2, 1), {"at": "12s", "do": "purge"}]
     assert (
         10 * SECOND <= run(cluster=STORE, steps=steps)["backups"]["greatest_age_ns"] < 15 * SECOND
     )
 
 
-def test_a_short_run_shows_the_whole_interval_of_a_schedule(waggle):
+def test_a_short_run_shows_the_whole_interval_of_a_schedule():
     expect = [limit("failedBackups", 0), limit("backupAge", "20s")]
     write(cluster=SCHEDULE, anyMoment="timers", workload=[LOAD | {"until": "12s"}], expect=expect)
     waggle("run", "s.yaml", "--seeds", 4, "--out", "out")
@@ -230,27 +231,27 @@ def test_a_short_run_shows_the_whole_interval_of_a_schedule(waggle):
     assert len(ages) == 4 and min(ages) > 10 * SECOND
 
 
-def test_no_complete_backup_misses_any_limit_on_its_age(run):
+def test_no_complete_backup_misses_any_limit_on_its_age():
     faults = [{"at": "1s", "fault": "store.denied", "for": "30s"}]
     keys = {"faults": faults, "steps": [backup(2, 1)], "expect": [limit("backupAge", "1h")]}
     assert "no backup completed" in run(cluster=STORE, **keys, code=1)["screen"]
 
 
 @pytest.mark.finds_causes
-def test_the_cause_of_one_failed_backup_is_named(waggle):
+def test_the_cause_of_one_failed_backup_is_named():
     faults = [{"at": "1s", "fault": "store.denied", "for": "5s"}]
     write(cluster=STORE, faults=faults, steps=[backup(2, 1)], expect=[limit("failedBackups", 0)])
     said = waggle("run", "s.yaml", "--seed", 1, "--why", code=1).stdout
     assert "1 failed backup: 0 without" in said
 
 
-def test_a_limit_on_backups_needs_one(run):
+def test_a_limit_on_backups_needs_one():
     said = run(expect=[limit("failedBackups", 0)], code=4)["screen"]
     assert "no backup was requested" in said
 
 
 @pytest.mark.slow
-def test_values_and_runs_are_compared(waggle):
+def test_values_and_runs_are_compared():
     write(cluster=SCHEDULE, expect=[limit("backupAge", "15s")], duration="40s")
     done = waggle("run", "s.yaml", "--seeds", 2, "--vary", "cluster.backup.every=5s,20s", code=1)
     assert "namely 5s" in " ".join(done.stdout.split())
@@ -268,7 +269,7 @@ def test_values_and_runs_are_compared(waggle):
     assert "in both" in waggle("diff", "older.json", "slow", *gate, code=1).stdout
 
 
-def test_a_leader_with_too_many_backups_fails_one_while_its_predecessor_steps_down(run):
+def test_a_leader_with_too_many_backups_fails_one_while_its_predecessor_steps_down():
     """The former leader releases its own backups after the new one has reached its limit."""
     cluster = STORE | {"partitions": 1, "backup": {"store": "simulated", "latency": "4s"}}
     pause = {"at": "3s", "fault": "broker.pause", "target": {"leaderOf": 1}, "for": "14s"}
@@ -279,7 +280,7 @@ def test_a_leader_with_too_many_backups_fails_one_while_its_predecessor_steps_do
     assert result["backups"]["failed"] > 5
 
 
-def test_a_leader_has_too_many_backups_although_its_predecessor_started_later(run, trace):
+def test_a_leader_has_too_many_backups_although_its_predecessor_started_later(trace):
     """The former leader is paused just before its services start."""
     cluster = STORE | {"partitions": 1, "backup": {"store": "simulated", "latency": "4s"}}
     pause = {"fault": "broker.pause", "target": {"leaderOf": 1}, "for": "8s"}
@@ -293,7 +294,7 @@ def test_a_leader_has_too_many_backups_although_its_predecessor_started_later(ru
     assert [each["term"] for each in starts] == [1, 3, 2]
 
 
-def test_two_faults_in_one_line_have_a_recovery_each(waggle):
+def test_two_faults_in_one_line_have_a_recovery_each():
     pause = {"at": "5s", "fault": "broker.pause", "for": "1s"}
     write(faults=[pause | {"target": {"broker": broker}} for broker in (0, 1)])
     Path("s.yaml").write_text(json.dumps(json.loads(Path("s.yaml").read_text())))

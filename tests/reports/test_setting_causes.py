@@ -6,7 +6,8 @@ import re
 from pathlib import Path
 
 import pytest
-import small_cluster
+from commands import waggle
+from report_case import write_usual
 
 pytestmark = pytest.mark.finds_causes
 KILL = {"at": "25s", "fault": "broker.kill", "target": {"leaderOf": 1}, "for": "5s"}
@@ -34,28 +35,16 @@ def first_row(said):
 
 
 def write(**keys):
-    scenario = {
-        "apiVersion": "waggle/v1alpha1",
-        "name": "s",
-        "workload": [{"process": "one-task", "rate": "1/s", "until": "30s"}],
-        "exporters": [recorder()],
-        "verify": "brief",
-        **keys,
-    }
-    Path("s.yaml").write_text(small_cluster.stated(json.dumps(scenario, indent=1)))
+    write_usual(**{"workload": [{"process": "one-task", "rate": "1/s", "until": "30s"}]} | keys)
 
 
-@pytest.fixture
-def run(waggle):
-    def simulate(*words, code=1, seed=1, **keys):
-        write(**{"expect": limit(), **keys})
-        options = ("--seed", seed, "--shrink", "off", "--out", "out")
-        return waggle("run", "s.yaml", *options, *words, code=code).stdout
-
-    return simulate
+def run(*words, code=1, seed=1, **keys):
+    write(**{"expect": limit(), **keys})
+    options = ("--seed", seed, "--shrink", "off", "--out", "out")
+    return waggle("run", "s.yaml", *options, *words, code=code).stdout
 
 
-def test_a_long_bulk_delay_is_the_first_row_and_is_drawn(run, waggle):
+def test_a_long_bulk_delay_is_the_first_row_and_is_drawn():
     said = run(exporters=[{"id": "es", "type": "elasticsearch", "args": SLOW_BULK}])
     clause = r"[\d.]+ s with the default bulk.delay of es \(5s instead of 20s\)"
     assert re.fullmatch(rf"why time until stored [\d.]+ s: {clause}", first_row(said))
@@ -65,7 +54,7 @@ def test_a_long_bulk_delay_is_the_first_row_and_is_drawn(run, waggle):
     assert 'aria-label="With the default bulk.delay of es: up to ' in page
 
 
-def test_a_slow_neighbour_is_named_on_a_full_screen(run):
+def test_a_slow_neighbour_is_named_on_a_full_screen():
     exporters = [recorder("kafka", sink={"latency": "60ms"}), recorder()]
     blips = [{"at": f"{n}s", "fault": "network.duplicate", "for": "1s"} for n in (2, 4)]
     expect = limit(exporter="archive", max="8s")
@@ -82,7 +71,7 @@ def test_a_slow_neighbour_is_named_on_a_full_screen(run):
 
 
 @pytest.mark.slow
-def test_a_removed_exporter_did_not_wait_for_another(run):
+def test_a_removed_exporter_did_not_wait_for_another():
     faults = [
         {"at": "5s", "fault": "exporter.unconfigure", "exporter": "legacy"},
         {"at": "8s", "fault": "broker.stop", "target": "all", "for": "2s"},
@@ -95,14 +84,14 @@ def test_a_removed_exporter_did_not_wait_for_another(run):
 
 
 @pytest.mark.slow
-def test_settings_that_only_help_together_are_named_together(run):
+def test_settings_that_only_help_together_are_named_together():
     exporters = [recorder(f"n{n}", sink={"latency": "50ms"}) for n in range(5)] + [recorder()]
     said = run("--why", exporters=exporters, expect=limit(exporter="archive", max="8s"))
     assert causes() and {len(keys) for keys in causes()} == {2}
     assert " without sink.latency of n0 and sink.latency of n1" in first_row(said)
 
 
-def test_one_run_clears_many_settings_and_the_row_says_so(run):
+def test_one_run_clears_many_settings_and_the_row_says_so():
     cluster = {"electionTimeout": "3s", "clockSkew": "1ms", "maxCommandsInBatch": 90, "brokers": 3}
     said = run(cluster=cluster, expect=limit("completedInstances", max=1))
     [trial] = answer()["settings"]
@@ -110,20 +99,20 @@ def test_one_run_clears_many_settings_and_the_row_says_so(run):
     assert "no default of a stated setting helps" in " ".join(said.split())
 
 
-def test_without_anything_to_change_only_the_option_adds_a_row(run):
+def test_without_anything_to_change_only_the_option_adds_a_row():
     assert " why " not in run(expect=limit("completedInstances", max=1))
     said = run("--why", expect=limit("completedInstances", max=1))
     assert "there is no stated setting to try" in " ".join(said.split())
 
 
-def test_an_invalid_default_is_skipped(run):
+def test_an_invalid_default_is_skipped():
     faults = [{**KILL, "target": {"leaderOf": 2}}]
     run(cluster={"partitions": 2}, faults=faults, expect=limit("longestDisruption", max="1ms"))
     assert answer()["settings"] == [] and answer()["without"][0]["is_cause"]
 
 
 @pytest.mark.slow
-def test_a_default_that_only_sheds_load_is_no_remedy(run):
+def test_a_default_that_only_sheds_load_is_no_remedy():
     load = [{"process": "one-task", "rate": "20/s", "until": "20s", "variables": "100KiB"}]
     said = run(
         "--why", cluster={"disk": {"size": "2GiB"}}, workload=load, expect=limit("committed", max=1)
@@ -133,7 +122,7 @@ def test_a_default_that_only_sheds_load_is_no_remedy(run):
 
 
 @pytest.mark.slow
-def test_a_default_that_takes_far_more_work_is_given_up(run):
+def test_a_default_that_takes_far_more_work_is_given_up():
     """Without the limit, the cluster writes twenty times the records."""
     cluster = {"flowControl": {"write": {"enabled": True, "limit": 50}}}
     load = [{"process": "one-task", "rate": "60/s", "until": "150s"}]
@@ -142,7 +131,7 @@ def test_a_default_that_takes_far_more_work_is_given_up(run):
     assert answer()["settings"][0]["value"] is None
 
 
-def test_a_setting_and_a_fault_are_both_named(run):
+def test_a_setting_and_a_fault_are_both_named():
     said = run(
         cluster={"distributionInterval": "5m"}, faults=[KILL], expect=limit("storedTwice", max=1)
     )
@@ -152,7 +141,7 @@ def test_a_setting_and_a_fault_are_both_named(run):
     assert answer()["settings"][0]["recurs"] is True
 
 
-def test_options_count_and_secrets_stay_masked(run):
+def test_options_count_and_secrets_stay_masked():
     login = {"username": "u", "password": "tr0ub4dor"}
     args = {"authentication": login, "index": {"prefix": "tr0ub4dor"}}
     exporters = [{"id": "es", "type": "elasticsearch", "args": args}]
@@ -162,7 +151,7 @@ def test_options_count_and_secrets_stay_masked(run):
     assert "tr0ub4dor" not in said + Path("out/why.json").read_text()
 
 
-def test_user_code_runs_again_only_on_request_and_keeps_its_args(run):
+def test_user_code_runs_again_only_on_request_and_keeps_its_args():
     Path("check.sh").write_text(f"echo x >> {Path.cwd()}/calls\n")
     sink = {"assert": "sh check.sh", "latency": "100ms"}
     exporters = [recorder(sink=sink, args={"bulk": {"size": 2}})]
@@ -174,7 +163,8 @@ def test_user_code_runs_again_only_on_request_and_keeps_its_args(run):
     assert len(Path("calls").read_text()) == 3 * calls
 
 
-def test_a_nemesis_keeps_its_faults_without_an_exporter(run):
+@pytest.mark.slow
+def test_a_nemesis_keeps_its_faults_without_an_exporter():
     weights = {"sink.slow": 1, "network.duplicate": 1}
     nemesis = {"from": "2s", "until": "28s", "every": {"mean": "3s"}, "weights": weights}
     exporters = [recorder("kafka", sink={"latency": "100ms"}), recorder()]
@@ -182,7 +172,7 @@ def test_a_nemesis_keeps_its_faults_without_an_exporter(run):
     assert ["exporters.kafka"] in causes()
 
 
-def test_the_answers_of_release_0_10_0_still_open(run, waggle):
+def test_the_answers_of_release_0_10_0_still_open():
     run(
         faults=[{"at": "3s", "fault": "network.duplicate", "for": "2s"}],
         expect=limit("committed", max=1),
@@ -194,7 +184,7 @@ def test_the_answers_of_release_0_10_0_still_open(run, waggle):
 
 
 @pytest.mark.campaign
-def test_a_lucky_moment_is_not_taken_for_a_setting(waggle):
+def test_a_lucky_moment_is_not_taken_for_a_setting():
     """Duplicates depend on the moment of the kill, and the limit is one that some seeds meet."""
     cluster = {"electionTimeout": "3s", "clockSkew": "2ms", "network": {"latency": "500us"}}
     write(cluster=cluster, anyMoment="timers", faults=[KILL], expect=limit("storedTwice", max=200))
@@ -240,7 +230,7 @@ HARMLESS = {
 
 @pytest.mark.slow
 @pytest.mark.parametrize("count", [4, pytest.param(30, marks=pytest.mark.campaign)])
-def test_the_harmful_setting_is_named_among_harmless_ones(run, count):
+def test_the_harmful_setting_is_named_among_harmless_ones(count):
     wrong = []
     for seed in range(count):
         draw = random.Random(seed)
@@ -269,41 +259,41 @@ COMPOSE = """services:
 """
 
 
-def estimate(waggle, *words):
+def estimate(*words):
     options = ("--time-budget", "10m", "--format", "json")
     return json.loads(waggle("capacity", *words, *options).stdout)
 
 
 @pytest.mark.slow
-def test_capacity_advises_the_bulk_size_instead_of_partitions(waggle):
+def test_capacity_advises_the_bulk_size_instead_of_partitions():
     Path("compose.yaml").write_text(COMPOSE)
-    found = estimate(waggle, "compose.yaml", "--rate", "20/s")
+    found = estimate("compose.yaml", "--rate", "20/s")
     assert found["why"] == "bulk.size of es is 1; with the default, exporting keeps up"
     [change] = found["changes"]
     assert (change["key"], change["to"]) == ("exporters.es.args.bulk.size", "1000")
 
 
 @pytest.mark.campaign
-def test_capacity_tries_the_args_of_a_deployment_and_its_advice_holds(waggle):
+def test_capacity_tries_the_args_of_a_deployment_and_its_advice_holds():
     Path("compose.yaml").write_text(COMPOSE)
     load = [{"process": "one-task", "rate": "20/s"}]
     write(exportersFrom="compose.yaml", exporters=[], workload=load, cluster={"version": "8.7"})
-    change = estimate(waggle, "s.yaml")["changes"][0]
+    change = estimate("s.yaml")["changes"][0]
     assert change["deployment_key"] == "bulk.size"
     Path("compose.yaml").write_text(COMPOSE.replace("SIZE=1", f"SIZE={change['to']}"))
-    assert estimate(waggle, "s.yaml")["outage"]["catches_up"]
+    assert estimate("s.yaml")["outage"]["catches_up"]
 
 
 @pytest.mark.slow
-def test_capacity_blames_rare_snapshots(waggle):
+def test_capacity_blames_rare_snapshots():
     write(cluster={"snapshotPeriod": "12h", "distributionInterval": "10s"})
-    found = estimate(waggle, "s.yaml")
+    found = estimate("s.yaml")
     assert found["why"] == "cluster.snapshotPeriod is 12h; with the default, the disks last"
 
 
 @pytest.mark.slow
-def test_capacity_says_when_no_setting_helps(waggle):
+def test_capacity_says_when_no_setting_helps():
     write(cluster={"exportRate": "20/s"}, exporters=[recorder(args={"metadataEvery": 5})])
-    found = estimate(waggle, "s.yaml")
+    found = estimate("s.yaml")
     assert found["why"] == "no cause was found by leaving out 1 setting or exporter"
     assert "cluster.partitions" in [change["key"] for change in found["changes"]]

@@ -14,6 +14,7 @@ exporters:
   - { id: archive, type: recorder }
 """
 SINKS = "  - { id: web, type: camunda }\n  - { id: db, type: rdbms }\n"
+SLOW = ("--set", "cluster.exportRate=200/s")  # it makes the short runs of an estimate smaller
 RDBMS = "camunda.data.secondary-storage.rdbms."
 NAMES = {
     "zeebe.broker.exporting.distribution-interval=2s": "cluster.distributionInterval",
@@ -68,7 +69,15 @@ def test_wrong_names_are_rejected(waggle):
 def test_capacity_has_a_row_for_each_estimate(waggle):
     """Two instances a second write about 115 MiB an hour, so a day needs between 4 and 8 GiB."""
     Path("s.yaml").write_text(SCENARIO)
-    capacity = "capacity", "s.yaml", "--outage", "24h"
+    capacity = (
+        "capacity",
+        "s.yaml",
+        "--outage",
+        "24h",
+        *SLOW,
+        "--set",
+        "cluster.replicationFactor=1",
+    )
     vary = *capacity, "--vary", "zeebe.pvcSize=4Gi,8Gi"
     text = " ".join(waggle(*vary, "--reporter", "html=page.html").stdout.split())
     assert "large enough for an outage of 24 h with 1 of 2 values, namely 8Gi" in text
@@ -84,8 +93,10 @@ def test_capacity_has_a_row_for_each_estimate(waggle):
 
 @pytest.mark.slow
 def test_a_given_size_replaces_an_unknown_one(waggle):
-    Path("values.yaml").write_text('zeebe:\n  clusterSize: "3"\n  pvcSize: ${SIZE}\n')
-    capacity = "capacity", "values.yaml", "--rate", "1/s", "--time-budget", "10m"
+    Path("values.yaml").write_text(
+        'zeebe:\n  clusterSize: "3"\n  partitionCount: "1"\n  pvcSize: ${SIZE}\n'
+    )
+    capacity = "capacity", "values.yaml", "--rate", "1/s", "--time-budget", "10m", *SLOW
     assert "their size is unknown" in waggle(*capacity, code=4).stdout
     varied = waggle(*capacity, "--outage", "24h", "--vary", "pvcSize=32Gi,64Gi").stdout
     assert "the disks are large enough for an outage of 24 h with 2 of 2" in " ".join(

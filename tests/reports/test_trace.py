@@ -30,6 +30,7 @@ def events(waggle, *words, code=0):
     return [json.loads(line) for line in done.stdout.splitlines()]
 
 
+@pytest.mark.slow
 def test_it_has_the_events_of_the_numeric_trace_on_the_clock_of_the_summary(waggle):
     named = events(waggle)
     numeric = waggle(*REPLAY, "--trace").stdout
@@ -41,6 +42,7 @@ def test_it_has_the_events_of_the_numeric_trace_on_the_clock_of_the_summary(wagg
     assert re.search("hash +([0-9a-f]{16})", numeric)[1] in text
 
 
+@pytest.mark.slow
 def test_filters_select_from_the_whole_trace(waggle):
     general = {"FAULT_BEGIN", "FAULT_END", "BROKER_START", "BROKER_END"}
     expected = [
@@ -75,6 +77,7 @@ def test_following_a_record_that_is_delivered_twice(waggle):
     assert "no record at position" in waggle(*REPLAY, "--follow", "1:999999").stderr
 
 
+@pytest.mark.slow
 def test_a_record_is_followed_until_every_log_has_compacted_it(waggle):
     longer = ["--set", "verify=full", "--set", "workload[0].until=60s"]
     steps = [each.get("step") for each in events(waggle, *longer, "--follow", "1:3")]
@@ -82,6 +85,7 @@ def test_a_record_is_followed_until_every_log_has_compacted_it(waggle):
     assert steps[-1] == "compacted"
 
 
+@pytest.mark.slow
 def test_a_finding_prints_the_command_that_follows_its_record(waggle):
     lossy = SCENARIO.replace("type: recorder }, ", "type: faulty, args: { mode: acks-early } }, ")
     Path("traced.yaml").write_text(small_cluster.stated(lossy), encoding="utf-8")

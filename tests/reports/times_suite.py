@@ -56,6 +56,7 @@ class Times(Case):
         self.assertEqual(first["processing_after_end_ns"], recovered - 40 * S)
         self.assertAlmostEqual(first["processing_ns"], second["processing_ns"], delta=S)
 
+    @pytest.mark.slow
     def test_the_election_timeout_sets_the_time_without_a_leader(self):
         for seconds in (1, 2.5, 10):
             cluster = f"cluster: {{ electionTimeout: {int(seconds * 1000)}ms }}\n"
@@ -64,6 +65,7 @@ class Times(Case):
             self.assertAlmostEqual(without_leader, 2 * seconds * S, delta=0.3 * S)
             self.assertIn(run["hash"], self.waggle("replay", "out/scenarios/s.yaml", "--seed", 1))
 
+    @pytest.mark.slow
     def test_a_broker_has_caught_up_when_it_has_the_committed_entries(self):
         run = self.play(f"""{RECORDER}cluster: {{ network: {{ latency: 20ms }} }}
 workload: [{{ process: one-task, rate: 8/s, until: 15s, variables: 24KiB }}]
@@ -77,6 +79,7 @@ faults: [{{ at: 1s, fault: broker.kill, target: {{ broker: 2 }}, for: 25s }}]"""
         self.assertAlmostEqual(restart["catch_up_ns"], reached - 26 * S + S / 2, delta=S)
         self.assertIn(f"broker 2 caught up within {restart['catch_up_ns'] // S} s", self.output)
 
+    @pytest.mark.slow
     def test_upgrades_backups_and_restores_have_a_duration(self):
         run = self.play(f"""{LOAD}cluster:
   version: "8.7"

@@ -12,23 +12,26 @@ import sys
 import cases
 import pytest
 from dumps import STREAMS, address, hit, lines, record, search, zdb
-from report_case import DATA, Case
+from report_case import DATA, WITH_HOST, Case
 
 pytestmark = pytest.mark.slow
 
 SEEDS = range(40 if cases.CAMPAIGN else 3)
 CLEAN = [record(position) for position in range(1, 31)]
 SQL_COLUMNS = ["id", "partition_id", "position", "record_key", "value_type", "intent", "value"]
-ACKNOWLEDGES_ALL = """import json, shutil, sys
-for call in map(json.loads, sys.stdin):
-    acks = [{"do": "ack", "position": call["record"]["position"]}] if "record" in call else []
-    if acks:
-        with open("offered", "a") as offered:
-            print(json.dumps(call["record"]), file=offered)
+ACKNOWLEDGES_ALL = (
+    WITH_HOST
+    + """import shutil
+def respond(call):
     if call["do"] == "open":
         shutil.copy("listing", "stored")
-    print(json.dumps({"call": call["call"], "result": "ok", "actions": acks}), flush=True)
+    if "record" in call:
+        with open("offered", "a") as offered:
+            print(host.dumps(call["record"]), file=offered)
+        return [{"do": "ack", "position": call["record"]["position"]}]
+host.serve_calls(respond)
 """
+)
 
 
 def as_csv(rows, **dialect):

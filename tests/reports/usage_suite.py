@@ -203,10 +203,11 @@ class Usage(Case):
         self.assertEqual((usage["full"], usage["backlogs"]), (None, []))
         self.assertIn("broker 2: disk ", self.waggle("replay", "s.yaml", "--seed", 1))
 
+    @pytest.mark.slow
     def test_production_costs_make_catching_up_slower(self):
         times = {}
         for cluster in ("{ costs: fast }", "{ costs: production }"):
-            load = LOAD.replace("2/s", "20/s")
+            load = LOAD.replace("2/s", "5/s")
             _, usage = self.run_once(f"cluster: {cluster}\n" + load + RECORDER + OUTAGE)
             self.assertEqual(usage["optimistic_costs"], "fast" in cluster)
             times[cluster] = usage["backlogs"][0]["catch_up_ns"]

@@ -3,11 +3,15 @@
 It accepts every timestamp up to the end of the year 9999."""
 
 import json
+import os
 import sys
 from datetime import UTC, datetime, timedelta
 from typing import Any
 
 import pymysql  # type: ignore
+
+sys.path.append(f"{os.path.dirname(os.path.abspath(__file__))}/../../kit")
+import host  # type: ignore
 
 SCHEMA = """create table if not exists audit (partition_id int, position bigint,
     happened datetime(3), details json, due datetime(3),
@@ -15,12 +19,11 @@ SCHEMA = """create table if not exists audit (partition_id int, position bigint,
 ESCAPES = str.maketrans({"\\": "\\\\", '"': '\\"', "\n": "\\n", "\r": "\\r", "\t": "\\t"})
 TIMER = {"do": "schedule", "timer": 1, "delayNs": 10**9}
 rows: dict[int, tuple[object, ...]] = {}
-actions: list[dict[str, Any]]
-login: dict[str, Any]
-defect: str | None
+actions: list[dict[str, Any]] = []
+args: dict[str, Any] = {}
 
 
-def row(record: dict[str, Any]) -> tuple[object, ...]:
+def row(record: dict[str, Any], defect: str | None) -> tuple[object, ...]:
     if record["timestamp"] > 253402300799999:
         raise OverflowError(f"the timestamp {record['timestamp']} is after the year 9999")
     message, due = record["value"].get("errorMessage") or "", record["value"].get("dueDate")
@@ -32,7 +35,7 @@ def row(record: dict[str, Any]) -> tuple[object, ...]:
     elif defect != "zoned-date":
         try:
             due = datetime.fromisoformat(due.split("[")[0]).astimezone(UTC)
-        except (ValueError, OverflowError):
+        except ValueError, OverflowError:
             due = None
     return (
         record["partitionId"],
@@ -44,6 +47,8 @@ def row(record: dict[str, Any]) -> tuple[object, ...]:
 
 
 def flush() -> None:
+    login = {key: args[key] for key in args.keys() - {"defect", "valueTypes"}}
+    login["port"] = int(login["port"])
     with (
         pymysql.connect(**login, read_timeout=10, write_timeout=10, autocommit=True) as db,
         db.cursor() as cursor,
@@ -54,13 +59,12 @@ def flush() -> None:
     rows.clear()
 
 
-for line in sys.stdin.buffer:
-    call, actions, outcome = json.loads(line), [], {"result": "ok"}
+def respond(call: dict[str, Any]) -> object:
+    actions.clear()
     try:
         if call["do"] == "configure":
-            defect = call["args"].pop("defect", None)
-            types = call["args"].pop("valueTypes", None)
-            login = {**call["args"], "port": int(call["args"]["port"])}
+            args.update(call["args"])
+            types = args.get("valueTypes")
             actions.append({"do": "filter", "recordTypes": ["EVENT"], "valueTypes": types})
         elif call["do"] in ("open", "timer"):
             actions.append(TIMER)
@@ -69,10 +73,12 @@ for line in sys.stdin.buffer:
         elif call["do"] == "export":
             if len(rows) >= 100:
                 flush()
-            rows[call["record"]["position"]] = row(call["record"])
+            rows[call["record"]["position"]] = row(call["record"], args.get("defect"))
     except Exception as error:
-        if call["do"] == "timer":
-            actions.append({"do": "log", "level": "warning", "text": repr(error)})
-        else:
-            outcome = {"result": "retry", "reason": repr(error)}
-    print(json.dumps({"call": call["call"], "actions": actions, **outcome}), flush=True)
+        if call["do"] != "timer":
+            return {"result": "retry", "reason": repr(error), "actions": actions}
+        actions.append({"do": "log", "level": "warning", "text": repr(error)})
+    return actions
+
+
+host.serve_calls(respond)

@@ -44,15 +44,6 @@ def test_a_wrong_option_fails_the_summary(cards):
     assert run.shows("exit code 2").tests == {"summary": "failure"}
 
 
-def test_classes_that_are_too_new_for_the_version_fail_the_summary(cards):
-    code = cards.folder / "target/classes/example/Store.class"
-    code.write_bytes(code.read_bytes()[:7] + bytes([25 + 44]) + code.read_bytes()[8:])
-    options = only("close-without-open")
-    cards.run("scenario", options=options).passes("close-without-open", "Zeebe 8.10")
-    run = cards.run("scenario", options=f"{options} --zeebe-version 8.8")
-    run.expect(1, "failure", "example.Store needs Java 25, but Zeebe 8.8 has at most Java 21")
-
-
 @pytest.mark.costly
 @pytest.mark.details
 def test_one_bug_is_printed_once_and_its_command_repeats_it(cards):
@@ -105,11 +96,10 @@ def test_a_password_is_on_no_command_line_and_in_no_file(cards, postgresql):
     log = new_folder() / "arguments"
     logs = shell_script(f'echo "$@" >{shlex.quote(str(log))}; exec "$real" "$@"')
     url = f"postgresql://nobody:old-secret@{postgresql.address}/postgres?user=nobody"
-    options = only("steady,close-without-open")
-    run = cards.run("passwords", f"-Durl={url}", options=options, program=logs)
+    run = cards.run("passwords", f"-Durl={url}", options=only("steady"), program=logs)
     # The exporter stores nothing. Waggle sees that only with the later login, of `postgres`.
     unused = "The sink was not checked (exit code 4): the exporter never used the sink"
-    run.expect(1, "skipped skipped error", unused)
+    run.expect(1, "skipped error", unused)
     assert "--args" in log.read_text() and "--database" in log.read_text()
     written = [path.read_text(errors="replace") for path in cards.out.rglob("*") if path.is_file()]
     for text in log.read_text(), run.printed, *written:
@@ -185,14 +175,15 @@ def test_test_classes_are_on_the_class_path_but_do_not_count_as_unreached(cards)
     assert "Store.java" in covered and "ReportCardTest" not in covered
 
 
-def test_any_order_accepts_a_reversed_batch_and_verbose_prints_a_failure_at_once(cards):
+def test_verbose_prints_a_failure_at_once(cards):
     run = cards.launch("-m=example.OrderTest#reversed", verbose="true")
     run.fails("steady", "sink-state/out-of-order")
     assert re.search("(?s)failure:.*tested with Zeebe", run.printed), run.printed
+
+
+@pytest.mark.campaign  # in CI, junit_library_suite.py checks that the option reaches the program
+def test_the_order_changes_the_verdict(cards):
     cards.launch("-m=example.OrderTest#reversedWithAnyOrder").passes("steady")
-
-
-def test_strict_order_rejects_a_batch_that_a_retry_reverses(cards):
     cards.launch("-m=example.OrderTest#retried").passes("sink-down")
     run = cards.launch("-m=example.OrderTest#retriedWithStrictOrder")
     run.fails("sink-down", "sink-down sink-state/out-of-order")

@@ -154,6 +154,14 @@ def test_fail_on_warning_a_path_and_a_role_reach_the_program(cards):
     assert " --writes-to /var/log/mine --role rejected=dead-letters " in program.calls()[1]
 
 
+def test_the_order_reaches_the_program(cards):
+    program = StandIn(case("steady"))
+    for method in "reversed", "reversedWithAnyOrder", "retriedWithStrictOrder":
+        cards.launch(f"-m=example.OrderTest#{method}", program=program).passes("steady")
+    orders = [re.findall(r"--order (\w+)", call) for call in program.calls()]
+    assert orders == [[], ["any"], ["strict"]]
+
+
 def test_passwords_reach_the_program_only_in_variables(cards):
     program = StandIn(case("steady"), first='echo "variables: $WAGGLE_ARGS $WAGGLE_DATABASE"')
     url = "postgresql://nobody:old-secret@db.invalid/postgres"

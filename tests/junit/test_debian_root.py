@@ -1,11 +1,11 @@
 """The libraries that waggle-junit bundles come from packages, which have their licences."""
 
 import platform
-import subprocess
 from pathlib import Path
 
 import built
 import pytest
+from commands import must
 
 
 @pytest.fixture
@@ -22,8 +22,7 @@ def root(folder, monkeypatch):
     (libraries / "libstdc++.so.6").symlink_to("libstdc++.so.6.0.30")
     control = "Package: libstdc++6\nVersion: 1\nArchitecture: all\n"
     Path("package/DEBIAN/control").write_text(control)
-    build = ["dpkg-deb", "--build", "package", "archives/libstdc++6_1_all.deb"]
-    subprocess.run(build, check=True, capture_output=True)
+    must("dpkg-deb", "--build", "package", "archives/libstdc++6_1_all.deb")
     Path("unpacked").touch()  # so that it downloads nothing
     unpacked = DebianRoot(architecture, folder)
     unpacked.unpack()

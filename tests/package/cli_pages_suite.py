@@ -2,33 +2,21 @@
 
 import re
 import shlex
-import subprocess
 import tempfile
 import unittest
 from pathlib import Path
 
 import built
 import cases
+from commands import execute, must
 
 WAGGLE = str(built.WAGGLE)
 
 
-def run(*arguments):
-    with tempfile.TemporaryDirectory() as folder:
-        command = [WAGGLE, *arguments]
-        return subprocess.run(command, cwd=folder, capture_output=True, text=True, check=False)
-
-
-def waggle(*arguments):
-    done = run(*arguments)
-    assert done.returncode == 0, done.stderr
-    return done.stdout
-
-
 SHARING = ["test", "fuzz", "plugin"]  # the pages list their options once, under the first
-COMMANDS = re.findall(r"(?m)^  waggle (\S+)", waggle("help"))
-HELP = {command: waggle("help", command) for command in COMMANDS}
-SCRIPT = waggle("completion")
+COMMANDS = re.findall(r"(?m)^  waggle (\S+)", must(WAGGLE, "help"))
+HELP = {command: must(WAGGLE, "help", command) for command in COMMANDS}
+SCRIPT = must(WAGGLE, "completion")
 
 
 def options(command):
@@ -45,7 +33,7 @@ def complete(*words):
     script = (
         SCRIPT + 'COMP_WORDS=(waggle "$@"); COMP_CWORD=$#; _waggle; printf "%s " "${COMPREPLY[@]}"'
     )
-    return subprocess.check_output(["bash", "-c", script, "bash", *words], text=True).split()
+    return must("bash", "-c", script, "bash", *words).split()
 
 
 def sections(page, heading):
@@ -73,7 +61,7 @@ class Pages(unittest.TestCase):
         self.assertLessEqual({"list", "status", "verify"}, set(subcommands("backup")))
 
     def test_commands_are_grouped_by_task(self):
-        self.assertIn("\nTest an exporter:\n  waggle test ", waggle("help"))
+        self.assertIn("\nTest an exporter:\n  waggle test ", must(WAGGLE, "help"))
 
     def test_options_for_testing_waggle_come_last(self):
         for command in "run", "swarm", "replay", "shrink", "merge":
@@ -84,8 +72,8 @@ class Pages(unittest.TestCase):
     def test_commands_that_share_options_show_those_that_they_take(self):
         for name in "test", "fuzz", "plugin info", "plugin approve":
             words = name.split()
-            word, text = words[-1], waggle(*words, "--help")
-            self.assertEqual(text, waggle("help", *words))
+            word, text = words[-1], must(WAGGLE, *words, "--help")
+            self.assertEqual(text, must(WAGGLE, "help", *words))
             self.assertTrue(text.startswith(f"waggle {name} TARGET\n"))
             for option, owners in (
                 ("--args={}", "info test fuzz approve"),
@@ -94,23 +82,23 @@ class Pages(unittest.TestCase):
                 ("--runs=1", "fuzz"),
             ):
                 self.assertEqual(f"  {option.split('=')[0]} " in text, word in owners)
-                errors = run(*words, "missing.yaml", option).stderr
+                errors = execute(WAGGLE, *words, "missing.yaml", option).stderr
                 self.assertEqual("has no option" not in errors, word in owners)
 
     def test_the_man_page_is_complete(self):
-        page = waggle("__pages", "man").replace("\\-", "-")
+        page = must(WAGGLE, "__pages", "man").replace("\\-", "-")
         subcommand = r"\.TP\n\\fBwaggle COMMAND ([\w-]+)"
         self.check_page(page, r"\.SS", r"\.TP\n\\fB(-[\w-]+)", subcommand, r"\.TP\n\.B (\d+)")
 
     def test_the_reference_is_complete(self):
         subcommand = r"(?m)^- `waggle COMMAND ([\w-]+)"
         forms = (r"(?m)^\| `(-[\w-]+)`", subcommand, r"(?m)^\| (\d+) \|")
-        self.check_page(waggle("schema", "--format", "cli"), "##", *forms)
+        self.check_page(must(WAGGLE, "schema", "--format", "cli"), "##", *forms)
 
     def test_the_reference_in_the_manual_is_current(self):
         self.assertEqual(
             (cases.ROOT / "docs/reference/cli.md").read_text(),
-            waggle("schema", "--format", "cli"),
+            must(WAGGLE, "schema", "--format", "cli"),
             "run: waggle schema --format cli > docs/reference/cli.md",
         )
 
@@ -130,10 +118,10 @@ class Pages(unittest.TestCase):
         self.assertEqual(complete("fuzz", "--skip", "kill,stea"), ["kill,steady"])
 
     def test_completion_knows_two_shells(self):
-        self.assertEqual(waggle("completion", "bash"), SCRIPT)
-        self.assertRegex(waggle("completion", "zsh").removesuffix(SCRIPT), "bashcompinit\n$")
+        self.assertEqual(must(WAGGLE, "completion", "bash"), SCRIPT)
+        self.assertRegex(must(WAGGLE, "completion", "zsh").removesuffix(SCRIPT), "bashcompinit\n$")
         for arguments in (["fish"], ["bash", "zsh"]):
-            done = run("completion", *arguments)
+            done = execute(WAGGLE, "completion", *arguments)
             self.assertEqual((done.returncode, done.stdout), (2, ""))
             self.assertIn("bash or zsh", done.stderr)
 
@@ -148,31 +136,31 @@ TOPICS = [
 class Screens(unittest.TestCase):
     def test_short_help_fits_one_screen(self):
         for topic in TOPICS:
-            lines = waggle(*topic, "-h").splitlines()
+            lines = must(WAGGLE, *topic, "-h").splitlines()
             self.assertLessEqual(len(lines), 24, topic)
 
     def test_no_line_is_wider_than_100_columns(self):
         for topic in TOPICS:
-            for line in (waggle(*topic, "-h") + waggle(*topic, "--help")).splitlines():
+            for line in (must(WAGGLE, *topic, "-h") + must(WAGGLE, *topic, "--help")).splitlines():
                 self.assertLessEqual(len(line), 100, topic)
 
     def test_each_command_has_examples_whose_options_exist(self):
         for topic in TOPICS:
-            examples = re.findall(r"(?m)^  waggle (.*?) +# ", waggle(*topic, "-h"))
+            examples = re.findall(r"(?m)^  waggle (.*?) +# ", must(WAGGLE, *topic, "-h"))
             self.assertIn(len(examples), (2, 3), topic)
             for example in examples:
                 words = shlex.split(example.split(" -- ")[0].split(" >")[0])
-                described = run(*words, "--help")
+                described = execute(WAGGLE, *words, "--help")
                 self.assertEqual(described.stderr, "", example)
                 for option in re.findall(r" (--[\w-]+)", " ".join(words)):
                     self.assertIn(f"  {option} ", described.stdout, example)
 
     def test_the_options_of_the_card_are_grouped(self):
         for command in "test", "fuzz":
-            self.assertNotIn("\nOptions:", waggle(command, "--help"))
+            self.assertNotIn("\nOptions:", must(WAGGLE, command, "--help"))
 
     def test_the_smoke_test_comes_first(self):
-        self.assertEqual(re.findall(r"--[a-z]+", waggle("test", "-h"))[0], "--smoke")
+        self.assertEqual(re.findall(r"--[a-z]+", must(WAGGLE, "test", "-h"))[0], "--smoke")
 
 
 class Spellings(unittest.TestCase):
@@ -184,12 +172,12 @@ class Spellings(unittest.TestCase):
             ("--fail-fast", "run swarm test"),
         ):
             for command in commands.split():
-                self.assertIn(f"  {option.split('=')[0]} ", waggle(command, option, "--help"))
+                self.assertIn(f"  {option.split('=')[0]} ", must(WAGGLE, command, option, "--help"))
 
     def test_reporters_of_the_card_write_their_files(self):
         with tempfile.TemporaryDirectory() as folder:
             reporters = (f"--reporter=html={folder}/a.html", f"--reporter=junit={folder}/a.xml")
-            waggle("test", "recorder", "--only", "steady", *reporters)
+            must(WAGGLE, "test", "recorder", "--only", "steady", *reporters)
             self.assertIn("steady", Path(folder, "a.html").read_text())
             self.assertIn("<testcase", Path(folder, "a.xml").read_text())
 
@@ -199,7 +187,7 @@ class Spellings(unittest.TestCase):
             ("test", "junit=", "--reporter takes junit=F|html=F"),
             ("fuzz", "html=a.html", "its --reporter takes junit=F"),
         ):
-            done = run(command, "recorder", "--reporter", value)
+            done = execute(WAGGLE, command, "recorder", "--reporter", value)
             self.assertEqual(done.returncode, 2)
             self.assertIn(message, done.stderr)
 
@@ -214,14 +202,14 @@ class Spellings(unittest.TestCase):
             ("run --history", "see `waggle help run`"),
             ("test recorder --runs 3", "see `waggle help test`"),
         ):
-            done = run(*line.split())
+            done = execute(WAGGLE, *line.split())
             self.assertEqual(done.returncode, 2, line)
             self.assertIn(advice, done.stderr)
 
     def test_requests_are_saved_on_request(self):
         with tempfile.TemporaryDirectory() as folder:
             scenario = cases.ROOT / "scenarios/quickstart.yaml"
-            waggle("run", scenario, "--seed", "1", "--out", folder, "--save-requests")
+            must(WAGGLE, "run", scenario, "--seed", "1", "--out", folder, "--save-requests")
             self.assertEqual(len(list(Path(folder).rglob("requests.ndjson"))), 1)
 
     def test_fail_fast_starts_no_run_after_a_failure(self):
@@ -232,5 +220,7 @@ class Spellings(unittest.TestCase):
                 "workload: [{ process: one-task, rate: 1/s, until: 5s }]\n"
                 "exporters: [{ id: mine, type: faulty, args: { mode: acks-early } }]\n"
             )
-            done = run("run", scenario, "--seeds", "5", "-j1", "--shrink", "off", "--fail-fast")
+            done = execute(
+                WAGGLE, "run", scenario, "--seeds", "5", "-j1", "--shrink", "off", "--fail-fast"
+            )
         self.assertIn("0 passed, 1 failed, 4 skipped", done.stdout)

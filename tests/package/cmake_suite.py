@@ -1,15 +1,13 @@
 """The CMake projects of `waggle init`, and waggle_add_test. The C guide covers the fuzz target."""
 
 import json
-import os
-from pathlib import Path
 
 import pytest
-from harness import ROOT, WAGGLE, execute, must, new_folder
+from commands import shell
+from harness import ROOT, WAGGLE, must, new_folder
 
 pytestmark = pytest.mark.slow
 
-ON_PATH = {"PATH": f"{Path(WAGGLE).parent}:{os.environ['PATH']}"}
 FETCH = f"""include(FetchContent)
 FetchContent_Declare(waggle SOURCE_DIR "{ROOT}")
 FetchContent_MakeAvailable(waggle)
@@ -38,10 +36,6 @@ def project():
     return folder, said.splitlines()[-1].split(": ")[-1]
 
 
-def shell(command, folder):
-    return execute("sh", "-c", command, cwd=folder, variables=ON_PATH)
-
-
 def change(path, old, new):
     assert old in path.read_text(), old
     path.write_text(path.read_text().replace(old, new))
@@ -57,7 +51,7 @@ def test_the_printed_command_passes_and_each_kind_of_test_finds_a_bug():
     (folder / "outage.yaml").write_text(OUTAGE)
     append(folder, "waggle_add_test(own mine SCENARIOS outage.yaml OPTIONS --shrink off)")
     append(folder, "waggle_add_test(search mine-fuzz FUZZ 1m OPTIONS --runs 20 --shrink off)")
-    done = shell(command, folder)
+    done = shell(command, code=None, cwd=folder)
     assert done.returncode == 0 and "100% tests passed out of 5" in done.stdout, done
     assert 'failures="0"' in (folder / "build/waggle-out/smoke.xml").read_text()
     change(folder / "CMakeLists.txt", '"batch: 10"', '"batch: 10" --shrink off')
@@ -65,14 +59,14 @@ def test_the_printed_command_passes_and_each_kind_of_test_finds_a_bug():
         folder / "exporter.c", "return mine->host->acknowledge(", "return *(volatile int *)8 + ("
     )
     change(folder / "exporter.c", "mine->ctx, mine->last_position, keep);", "int)keep.len;")
-    done = shell(command, folder)
+    done = shell(command, code=None, cwd=folder)
     assert "5 tests failed out of 5" in done.stdout, done
 
 
 def test_a_generator_with_several_configurations_tests_the_one_that_was_built():
     folder, _ = project()
     build = "cmake -B build -G 'Ninja Multi-Config' && cmake --build build --config Release"
-    done = shell(f"{build} && ctest --test-dir build -C Release -E smoke", folder)
+    done = shell(f"{build} && ctest --test-dir build -C Release -E smoke", code=None, cwd=folder)
     assert done.returncode == 0 and "100% tests passed out of 2" in done.stdout, done
     assert [path.parent.name for path in folder.rglob("libmine-fuzz.so")] == ["Release"]
 
@@ -80,7 +74,9 @@ def test_a_generator_with_several_configurations_tests_the_one_that_was_built():
 def test_the_fuzz_target_works_without_clang():
     folder, _ = project()
     change(folder / "CMakeLists.txt", '"batch: 10"', '"batch: 10" --runs 2')
-    done = shell("CC=gcc cmake -B build && cmake --build build --target fuzz", folder)
+    done = shell(
+        "CC=gcc cmake -B build && cmake --build build --target fuzz", code=None, cwd=folder
+    )
     assert done.returncode == 0 and "not guided" in done.stdout, done
 
 
@@ -94,13 +90,17 @@ def test_a_mistake_in_a_test_stops_cmake():
         ("yours SMOKE", "`yours` is no target"),
     ):
         (folder / "CMakeLists.txt").write_text(f"{original}waggle_add_test(t {arguments})\n")
-        done = shell("cmake -B build", folder)
+        done = shell("cmake -B build", code=None, cwd=folder)
         assert done.returncode != 0 and message in " ".join(done.stderr.split()), done
 
 
 def builds_the_program(folder):
     """Without grouping its sources or building it, which fetched_suite.py does."""
-    done = shell("cmake -B build -G Ninja -DWG_UNITY=OFF && ninja -C build -t commands all", folder)
+    done = shell(
+        "cmake -B build -G Ninja -DWG_UNITY=OFF && ninja -C build -t commands all",
+        code=None,
+        cwd=folder,
+    )
     assert done.returncode == 0, done
     return "sim/cli/main.c" in done.stdout
 

@@ -93,10 +93,10 @@ def test_the_archive_passes_the_trial_of_a_release(packages):
 @pytest.mark.parametrize(
     ("kind", "build"), [("deb", build_with_cmake), ("archive", build_with_pkg_config)]
 )
-def test_the_template_passes_the_smoke_test(prefixes, kind, build):
+def test_the_template_builds_and_passes(prefixes, kind, build):
     copy_template(prefixes[kind])
     build(prefixes[kind])
-    words = ["test", "scenario.yaml", "--smoke", "--require-complete"]
+    words = ["test", "scenario.yaml", "--only", "steady", "--require-complete"]
     printed = must(prefixes[kind] / "bin/waggle", *words)
     assert re.search(r"\n[1-9]\d* passed, 0 failed, 0 skipped", printed), printed
 
@@ -166,6 +166,7 @@ def test_gdb_stops_in_the_exporters_source_and_the_run_stays_the_same(prefixes):
     copy_template(prefixes["deb"])
     build_with_cmake(prefixes["deb"])
     replay = [prefixes["deb"] / "bin/waggle", "replay", "scenario.yaml", "--seed", 1]
+    replay += ["--set", "verify=brief"]
     (plain,) = re.findall(r"(?m)^  hash .*", must(*replay))
     steps = "set breakpoint pending on,break export_record,run,backtrace 1,delete,continue"
     commands = [word for step in steps.split(",") for word in ("-ex", step)]

@@ -98,7 +98,7 @@ def test_the_sqlite_example_passes_unless_it_acknowledges_early(prefix):
     example = prefix / "share/waggle/sqlite"
     words = ["-fPIC", "-shared", example / "exporter.c", "-lsqlite3", "-o", "libsqlite-exporter.so"]
     compile_strictly(prefix, "cc", "c23", *words)
-    text = (example / "scenario.yaml").read_text()
+    text = (example / "scenario.yaml").read_text().replace("10/s", "1/s") + "verify: brief\n"
     run_scenario(prefix, text, 1, 0)
-    early = text.replace("bulk: 50", "bulk: 50, acks: early").replace("10/s", "1/s")
-    assert "ack-soundness" in run_scenario(prefix, early + "verify: brief\n", 2, 1).stdout
+    early = text.replace("bulk: 50", "bulk: 50, acks: early")
+    assert "ack-soundness" in run_scenario(prefix, early, 2, 1).stdout

@@ -1,7 +1,6 @@
 """script/bootstrap, build and search, in a copy where the tools they call are fakes."""
 
 import shutil
-import subprocess
 import sys
 import tempfile
 import unittest
@@ -10,6 +9,7 @@ from pathlib import Path
 import cases
 import commands
 import pytest
+from commands import execute
 from searches import Findings  # type: ignore
 from toolchain import NEEDS
 
@@ -51,15 +51,8 @@ class Scripts(unittest.TestCase):
         (self.root / "absent").write_text("".join(f"{name}\n" for name in libraries))
 
     def script(self, status, name, *arguments, **environment):
-        done = subprocess.run(
-            [self.root / "script" / name, *arguments],
-            env={"PATH": str(self.root / "bin"), "HOME": str(self.root), **environment},
-            capture_output=True,
-            text=True,
-            check=False,
-        )
-        self.assertEqual(done.returncode, status, done.stderr)
-        return done.stderr
+        only = {"PATH": str(self.root / "bin"), "HOME": str(self.root), **environment}
+        return execute(self.root / "script" / name, *arguments, env=only, code=status).stderr
 
     def installed_by(self, *arguments):
         self.fake("bin/apt-get", '[ "$1" = update ] || { shift 3; echo "$@" >asked; : >absent; }')
@@ -142,7 +135,7 @@ class Scripts(unittest.TestCase):
             name, version, expected = row.split()
             compiler = [f"-DCMAKE_C_COMPILER_ID={name}", f"-DCMAKE_C_COMPILER_VERSION={version}"]
             command = ["cmake", *compiler, "-P", probe]
-            done = subprocess.run(command, capture_output=True, text=True, check=True)
+            done = execute(*command, code=0)
             self.assertEqual(done.stderr.strip(), expected, row)
 
     def test_the_log_of_apt_is_shown_only_if_it_fails(self):
@@ -170,9 +163,7 @@ class Scripts(unittest.TestCase):
     def search(self, status, name):
         command = [sys.executable, self.root / "script/search", name, "--time-budget", "1s"]
         command += ["--waggle", self.root / "bin/waggle"]
-        done = subprocess.run(command, capture_output=True, text=True, check=False)
-        self.assertEqual(done.returncode, status, done.stdout + done.stderr)
-        return done.stdout
+        return execute(*command, code=status).stdout
 
     def test_a_search_uses_new_seeds_and_prints_a_rate_and_commands(self):
         runs = '{"verdict":"passed"},{"verdict":"skipped"},{"verdict":"failed","replay":"do %s"}'

@@ -16,6 +16,8 @@ import yaml
 from deployment_tools import BRIEF, Made, attempt, written
 from harness import HERE, WAGGLE, Run, execute, must, new_folder, scenario, stand_in_for_java
 
+pytestmark = pytest.mark.no_extra_runs
+
 FILES = HERE / "deployments"
 SEARCH = "io.camunda.zeebe.exporter.ElasticsearchExporter"
 

@@ -7,6 +7,8 @@ import yaml
 from deployment_tools import Made, attempt, written
 from harness import WAGGLE, execute, new_folder
 
+pytestmark = pytest.mark.no_extra_runs
+
 CAMUNDA = "io.camunda.exporter.CamundaExporter"
 SEARCH = "io.camunda.zeebe.exporter.ElasticsearchExporter"
 DEBUG = "io.camunda.zeebe.broker.exporter.debug.DebugLogExporter"
@@ -119,7 +121,9 @@ def test_a_debug_exporter_fills_any_disk():
     made = Made(compose(environment=["ZEEBE_DEBUG=true"])).says("ZEEBE_DEBUG loads a debug")
     assert made.args == {"debug": {"mode": "never-acks"}}
     env = [{"name": "ZEEBE_BROKER_EXPORTERS_D_CLASSNAME", "value": DEBUG}]
-    made = Made(values(env=env, clusterSize=1, partitionCount=1, replicationFactor=1), "--rate=1/s")
+    made = Made(
+        values(env=env, clusterSize=1, partitionCount=1, replicationFactor=1), "--rate=20/m"
+    )
     done = execute(WAGGLE, "capacity", made.path, "--out", made.path.with_name("exact.yaml"))
     said = " ".join(done.stdout.split())
     assert done.returncode == 0 and "disks are full after" in said, said
@@ -177,7 +181,7 @@ def test_the_disk_has_the_size_of_the_claim_around_the_data_folder():
 @pytest.mark.slow
 @pytest.mark.details
 def test_an_ignored_setting_withholds_the_verdict_until_its_caveat_is_deleted():
-    made = Made(compose(environment=["ZEEBE_BROKER_DATA_NOVELTY=1"]), "--rate=1/s")
+    made = Made(compose(environment=["ZEEBE_BROKER_DATA_NOVELTY=1"]), "--rate=20/m")
     text, page, answer = capacity(made, code=4)
     assert "large enough" not in text + page and "DATA_NOVELTY" in text.splitlines()[3], text
     assert answer["steady_bytes"] is None and len(answer["ignored_settings"]) == 1
@@ -204,7 +208,7 @@ def test_brokers_without_a_volume_get_a_steady_size_but_no_verdict():
 @pytest.mark.slow
 def test_half_of_the_retention_gives_no_steady_size_of_the_sink():
     for exporter, size in ((None, "unknown (see note 1)"), (RETENTION, "after 7 days")):
-        made = Made(application(RETENTION, exporter), "--rate=1/s")
+        made = Made(application(RETENTION, exporter), "--rate=20/m")
         text, page, answer = capacity(made)
         assert size in text and size in page.replace("\xa0", " ") and "large enough" in text, text
         assert (answer["sinks"][0].get("steady_bytes") is None) == (exporter is None), answer

@@ -9,8 +9,7 @@ from pathlib import Path
 
 sys.path.append(str(Path(__file__).resolve().parents[1] / "lib"))
 import built  # type: ignore
-import small_cluster  # type: ignore
-from commands import execute, must  # type: ignore  # noqa: F401
+from commands import ONE_BROKER, execute, must, write_scenario  # type: ignore  # noqa: F401
 
 HERE = Path(__file__).resolve().parent
 ROOT = HERE.parent.parent
@@ -18,7 +17,6 @@ WAGGLE = str(built.WAGGLE)
 SCRATCH = tempfile.TemporaryDirectory()
 KILL = {"at": "10s", "fault": "broker.kill", "target": {"leaderOf": 1}, "for": "5s"}
 UNSEEN = {"untested": "unchecked-output", "reason": "the test reads the output itself"}
-ONE_BROKER = {"brokers": 1, "replicationFactor": 1}
 # For the database cases, after the whole card has run with one seed. Each takes a minute or more.
 FURTHER_SEEDS = range(2, 2 + int(os.environ.get("WAGGLE_CARD_SEEDS", "0")))
 
@@ -30,11 +28,8 @@ def new_folder():
 def scenario(*exporters, folder=None, **keys):
     path = (folder or new_folder()) / "scenario.yaml"
     workload = [{"process": "one-task", "rate": "2/s", "until": "20s"}]
-    head = {"apiVersion": "waggle/v1alpha1", "name": "test", "workload": workload}
-    path.write_text(
-        small_cluster.stated(json.dumps({**head, "exporters": exporters, **keys}, indent=1))
-    )
-    return path
+    body = {"name": "test", "workload": workload, "exporters": exporters}
+    return write_scenario(body | keys, path)
 
 
 def stand_in_for_java():

@@ -19,6 +19,7 @@ PROJECTS = {
     "javascript": ("node", ["--language", "javascript"]),
     "go": ("go", ["--language", "go"]),
 }
+STEADY = "--only steady --no-code-coverage -j 1"
 
 
 def created(name):
@@ -57,10 +58,16 @@ def verdicts(folder, command, options):
 
 @pytest.mark.slow
 @pytest.mark.parametrize("name", PROJECTS)
-def test_each_case_of_the_smoke_test_passes(name):
+def test_the_printed_command_builds_and_tests_the_project(name):
+    """The next test, templates_suite.py and a campaign add the faults."""
     folder, command = created(name)
     assert command == "make test" or command.endswith(" --smoke"), command
-    found = verdicts(folder, command, "--smoke -j 1")
+    assert verdicts(folder, command, STEADY) == {"steady": "passed"}
+
+
+@pytest.mark.slow
+def test_each_case_of_the_smoke_test_passes():
+    found = verdicts(*created("python-sqlite"), "--no-code-coverage -j 1")
     assert {"steady", "mixed-restarts", "mixed-sink-faults"} < set(found), found
     assert set(found.values()) == {"passed"}, found
 
@@ -82,7 +89,7 @@ def test_each_case_of_the_smoke_test_passes_with_the_exporter_in_cpp():
     words = ["-std=c++17", "-fPIC", "-shared", f"-I{ROOT}/engine/include"]
     must("c++", *words, template / "exporter.cpp", "-o", folder / "libmine.so")
     shutil.copy(template / "scenario.yaml", folder)
-    found = verdicts(folder, "waggle test scenario.yaml", "--smoke -j 1")
+    found = verdicts(folder, "waggle test scenario.yaml", "--smoke --no-code-coverage -j 1")
     assert set(found.values()) == {"passed"}, found
 
 

@@ -11,13 +11,15 @@ import zipfile
 from concurrent.futures import ThreadPoolExecutor
 
 import pytest
+from commands import card_report
 from harness import HERE, KILL, ONE_BROKER, UNSEEN, WAGGLE, Run, execute, must, new_folder, scenario
 from java_tools import HOST, SOURCE, fetch, host, host_jars, javac, jdk, jdk_without_archives
 
 pytestmark = pytest.mark.slow
 
-SHORT = [{"process": "one-task", "rate": "2/s", "until": "3s"}]
+SHORT = [{"process": "one-task", "rate": "1/s", "until": "3s"}]
 FAILOVER = {"faults": [KILL], "workload": [{"process": "one-task", "rate": "30/m", "until": "20s"}]}
+CALL_LIMIT_MS = 500  # which --debug must lift
 TYPO = {"inner": {"usse": {"a": 1}}}
 
 
@@ -109,11 +111,7 @@ def card_args(use):
 
 
 def card(code, *words):
-    options = ["--out", new_folder() / "out", "--format", "json", "-j", 1, "--no-code-coverage"]
-    options += ["--shrink", "off"]
-    done = execute(WAGGLE, "test", *words, *options)
-    assert done.returncode == code, done.stdout + done.stderr
-    return {one["name"]: one for one in json.loads(done.stdout)["situations"]}
+    return {one["name"]: one for one in card_report(*words, "-j", 1, code=code)["situations"]}
 
 
 def test_a_jar_runs_with_the_api_of_its_version():
@@ -313,7 +311,7 @@ def debug_until_export(port):
                 continue
             jdb.stdin.write("stop in api.Modern.export\ncont\n")
             hit = next(line for line in jdb.stdout if "Modern.export()" in line)
-            time.sleep(3)
+            time.sleep(2 * CALL_LIMIT_MS / 1000)  # real time must exceed the limit
             jdb.stdin.write("clear api.Modern.export\nexit\n")
             return hit
     raise AssertionError("no JVM listens")
@@ -321,7 +319,7 @@ def debug_until_export(port):
 
 def debugged(*words):
     """The number of JVMs that waited for the debugger."""
-    command = [WAGGLE, *map(str, words), "--debug", "--run-timeout", "2s"]
+    command = [WAGGLE, *map(str, words), "--debug", "--run-timeout", f"{CALL_LIMIT_MS}ms"]
     pipes = {"stdout": subprocess.DEVNULL, "stderr": subprocess.PIPE}
     waits = 0
     with subprocess.Popen(command, cwd=new_folder(), text=True, **pipes) as waggle:

@@ -39,9 +39,14 @@ def batching(means):
     return {"id": means, "jarPath": probe_jar(), "className": "probe.Batching", "sink": sink}
 
 
+def load(until):
+    return [{"process": "one-task", "rate": "1/s", "until": until}]
+
+
 def briefly(*exporters, **keys):
     """One broker, and no load after the workload."""
-    return scenario(*exporters, **{"cluster": ONE_BROKER, "verify": "brief"} | keys)
+    usual = {"cluster": ONE_BROKER, "workload": load("3s"), "verify": "brief"}
+    return scenario(*exporters, **usual | keys)
 
 
 def looking(**keys):
@@ -129,8 +134,7 @@ def virtual(mode):
 
 
 def test_virtual_threads_are_waited_for():
-    workload = [{"process": "one-task", "rate": "1/s", "until": "3s"}]
-    Run(briefly(virtual("slow"), workload=workload)).passes()
+    Run(briefly(virtual("slow"))).passes()
 
 
 @pytest.mark.costly
@@ -146,7 +150,7 @@ def test_a_virtual_thread_that_outlives_close_is_a_leak():
 
 
 def test_a_kill_kills():
-    Run(briefly(batching("hasty"), faults=[KILL])).finds("ack-soundness")
+    Run(briefly(batching("hasty"), faults=[{**KILL, "at": "2500ms"}])).finds("ack-soundness")
 
 
 def test_a_simulated_service_is_reached_and_its_outage_logged():
@@ -154,7 +158,7 @@ def test_a_simulated_service_is_reached_and_its_outage_logged():
     exporter |= {"args": {"url": "${sink.url}/records"}, "sink": {"service": "topic"}}
     outage = {"at": "2s", "fault": "sink.down", "exporter": "mine", "for": "5s"}
     keys = {"services": [{"id": "topic", "type": "topic"}], "faults": [outage, KILL]}
-    run = Run(briefly(exporter, **keys)).passes()
+    run = Run(briefly(exporter, workload=load("11s"), **keys)).passes()
     assert run.result["duplicates"][0]["sink"] == "simulated", run.result
     assert "not posted up to" in str(run.result["logs"]), run
 
@@ -171,7 +175,7 @@ def test_the_jdks_client_gets_past_a_failing_gateway():
         for nth, kind in enumerate(kinds, 1)
     ]
     keys = {"services": [{"id": "topic", "type": "topic"}], "faults": faults}
-    keys["workload"] = [{"process": "one-task", "rate": "1/s", "until": "25s"}]
+    keys["workload"] = load("25s")
     run = Run(briefly(exporter, **keys)).passes()
     assert run.result["counters"]["reached.sink.fault"] == len(faults), run
     assert sum(log["times"] for log in run.result["logs"] if "not posted" in log["text"]) == 3, run

@@ -4,6 +4,7 @@ import functools
 import json
 import zipfile
 
+import cases
 import pytest
 from harness import HERE, WAGGLE, execute, new_folder, scenario
 from java_tools import HOST, build_host, host, javac
@@ -52,7 +53,8 @@ def is_rejected(done, *texts):
 
 
 @pytest.mark.parametrize(
-    ("version", "java"), [("8.6", 21), ("8.7", 21), ("8.8", 21), ("8.9", 25), ("8.10", 25)]
+    ("version", "java"),
+    [("8.8", 21), ("8.9", 25), *[("8.6", 21), ("8.7", 21), ("8.10", 25)] * cases.CAMPAIGN],
 )
 def test_each_version_accepts_its_java_and_no_newer(version, java):
     done = configure(exporter(java), {GREETING: java}, version)

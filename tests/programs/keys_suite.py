@@ -3,7 +3,11 @@ A program stands in for Java here."""
 
 import json
 
+import pytest
+from deployment_tools import BRIEF
 from harness import ONE_BROKER, WAGGLE, Run, execute, new_folder, scenario, stand_in_for_java
+
+pytestmark = pytest.mark.no_extra_runs
 
 BROKER = """zeebe.broker.exporters:
   mine: { className: A, jarPath: a.jar, args: { password: "${SECRET}", maxSize: 1 } }
@@ -23,7 +27,7 @@ def with_broker(text, *exporters, encoding="utf-8"):
     folder = new_folder()
     (folder / "config").mkdir()
     (folder / "config" / "broker.yaml").write_text(text, encoding=encoding)
-    keys = {"cluster": ONE_BROKER, "exportersFrom": "config/broker.yaml"}
+    keys = {"cluster": ONE_BROKER, "exportersFrom": "config/broker.yaml", **BRIEF}
     return scenario(*exporters, folder=folder, **keys)
 
 

@@ -1,12 +1,11 @@
 """The usual linters of Java, JavaScript and Go, and of C files that CMake does not compile."""
 
 import shutil
-import subprocess
 from unittest import SkipTest
 
 import checkstyle  # type: ignore
 import pytest
-from harness import ROOT, must
+from harness import ROOT, execute, must
 
 pytestmark = pytest.mark.slow
 
@@ -22,8 +21,7 @@ def test_checkstyle_reports_a_mistake(folder):
 def test_a_file_outside_the_build_is_linted(folder):
     shutil.copy(ROOT / ".clang-tidy", folder)
     (folder / "wrong.c").write_text('#include "waggle/exporter.h"\nint WrongCase(void);\n')
-    command = [ROOT / "script/lint", folder / "wrong.c"]
-    done = subprocess.run(command, capture_output=True, text=True, check=False)
+    done = execute(ROOT / "script/lint", folder / "wrong.c")
     assert done.returncode == 1 and "readability-identifier-naming" in done.stdout, done
 
 

@@ -9,11 +9,14 @@ import time
 from pathlib import Path
 
 import pytest
-from harness import HERE, KILL, ONE_BROKER, WAGGLE, Run, execute, scenario
+from harness import HERE, KILL, ONE_BROKER, WAGGLE, Run, execute, scenario, stand_in_for_java
 from toolchain import NEEDS
+
+pytestmark = pytest.mark.no_extra_runs
 
 PROBE = [sys.executable, "-IS", str(HERE / "probe.py")]
 SINK_DOWN = {"at": "3s", "fault": "sink.down", "exporter": "mine", "for": "3s"}
+BRIEF = {"workload": [{"process": "one-task", "rate": "2/s", "until": "7s"}], "verify": "brief"}
 LATE_KILL = {**KILL, "at": "19s"}  # followers have been told a position
 
 
@@ -22,7 +25,7 @@ def program(*command, **keys):
 
 
 def alone(*habit, **keys):
-    return Run(scenario(program(*PROBE, *habit), cluster=ONE_BROKER, **keys))
+    return Run(scenario(program(*PROBE, *habit), cluster=ONE_BROKER, **BRIEF | keys))
 
 
 def notes(run, name):
@@ -37,14 +40,18 @@ def replayed(run):
 
 @pytest.mark.slow
 def test_a_program_without_features_has_one_instance_and_needs_no_results():
-    run = Run(scenario(program(*PROBE, "plain"), faults=[SINK_DOWN, LATE_KILL])).passes()
+    run = Run(
+        scenario(program(*PROBE, "plain"), faults=[SINK_DOWN, LATE_KILL], verify="brief")
+    ).passes()
     assert {call["call"] for call in notes(run, "configure")} == {1}
     assert [call["metadata"] for call in notes(run, "open")][:2] == [None, "é\0"]
 
 
 @pytest.mark.slow
 def test_instances_share_the_process_of_their_broker_and_metadata_is_bytes():
-    path = scenario(program(*PROBE, "bytes"), cluster={"partitions": 2}, faults=[LATE_KILL])
+    path = scenario(
+        program(*PROBE, "bytes"), cluster={"partitions": 2}, faults=[LATE_KILL], verify="brief"
+    )
     run = Run(path).passes()
     configured = notes(run, "configure")
     assert len({call["pid"] for call in configured}) == 4
@@ -90,7 +97,7 @@ def test_lines_of_other_systems_and_records_larger_than_a_pipe_pass():
 @pytest.mark.slow
 def test_the_scenario_of_a_run_directory_starts_the_same_program():
     exporter = program(*PROBE, "skips", "", environment={"PROBE": "${run.folder}/${env.X}"})
-    path = scenario(exporter, cluster=ONE_BROKER)
+    path = scenario(exporter, cluster=ONE_BROKER, **BRIEF)
     Run(path).refuses(5, "the variable X is not set")
     first = Run(path, variables={"X": "y"}).passes()
     second = Run(next(first.out.glob("**/*.yaml")), variables={"X": "x"}).passes()
@@ -144,7 +151,7 @@ def test_what_cannot_start_is_refused_before_any_run():
     Run(scenario(program("cat"))).refuses(5, "unknown field `do`")
     jar = {"id": "mine", "jarPath": "x.jar", "className": "X"}
     path = scenario(jar)
-    Run(path).refuses(5, "x.jar: No such file")
+    Run(path, variables=stand_in_for_java()).refuses(5, "x.jar: No such file")
     (path.parent / "x.jar").touch()
     run = Run(path, variables={"WAGGLE_JAVA_HOME": str(path.parent)})
     run.refuses(5, f"Java {NEEDS['JAVA']} or later")

@@ -3,7 +3,7 @@
 import sys
 
 import pytest
-from harness import HERE, ONE_BROKER, Run, new_folder, scenario
+from harness import HERE, ONE_BROKER, ROOT, Run, new_folder, scenario
 from java_tools import fetch, java, javac
 
 pytestmark = pytest.mark.slow
@@ -15,19 +15,19 @@ LIFECYCLE = """
     expect("get policy", 1, () -> c.ilm().getLifecycle(b -> b.name("p")).get("p").version());
 """
 # An exporter that runs its arguments when it is opened, and stores no records.
-LAUNCHER = """
-import json, os, subprocess, sys
-for line in sys.stdin:
-    call = json.loads(line)
-    actions = []
+LAUNCHER = f"""
+import os, subprocess, sys
+sys.path.append("{ROOT}/tests/kit")
+from host import serve_calls
+def respond(call):
     if call["do"] == "open":
         with open(os.environ["RESULTS"], "w") as results:
             subprocess.run([*sys.argv[1:], os.environ["SINK"]], stdout=results, check=True)
     elif call["do"] == "configure":
-        actions = [{"do": "filter", "recordTypes": None, "valueTypes": ["DEPLOYMENT"]}]
+        return [dict(do="filter", recordTypes=None, valueTypes=["DEPLOYMENT"])]
     elif call["do"] == "export":
-        actions = [{"do": "ack", "position": call["record"]["position"]}]
-    print(json.dumps({"call": call["call"], "result": "ok", "actions": actions}), flush=True)
+        return [dict(do="ack", position=call["record"]["position"])]
+serve_calls(respond)
 """
 
 

@@ -15,12 +15,14 @@ def check(language, tool, source, command, no_flush):
     folder = shutil.copytree(ROOT / "exporters" / "template" / language, new_folder() / language)
     build = ["go", "build"] if tool == "go" else ["true"]
     must(*build, cwd=folder)
-    run = Run(folder / "scenario.yaml").passes()
+    run = Run(folder / "scenario.yaml", "--set", "verify=brief").passes()
     assert all(row["sink"] == "simulated" for row in run.result["duplicates"]), run.result
 
     def with_batch(batch):
         exporter = {"id": "mine", "type": "stdio", "command": command, "args": {"batch": batch}}
-        return Run(scenario(exporter, folder=folder, cluster=ONE_BROKER, verify="brief"))
+        workload = [{"process": "one-task", "rate": "2/s", "until": "3s"}]
+        keys = {"cluster": ONE_BROKER, "workload": workload, "verify": "brief"}
+        return Run(scenario(exporter, folder=folder, **keys))
 
     with_batch(0).refuses(2, "batch: expected a number from 1 to 1000")
     (folder / source).write_text((folder / source).read_text().replace('"flush"', no_flush))

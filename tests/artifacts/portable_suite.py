@@ -105,6 +105,7 @@ class AnotherCheckout(Project):
             1,
         )
 
+    @pytest.mark.shrinks_and_repeats
     @pytest.mark.slow
     def test_scenarios_of_the_plugin_commands(self):
         self.scenario(self.library())

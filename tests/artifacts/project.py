@@ -4,7 +4,6 @@ import json
 import os
 import shlex
 import shutil
-import subprocess
 import sys
 import tempfile
 import threading
@@ -13,27 +12,31 @@ from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from pathlib import Path
 
 import built
-import small_cluster
+from commands import ONE_BROKER, execute, write_scenario
 
 WAGGLE = built.WAGGLE
-PROGRAM = """import json, os, sys, time
-for line in sys.stdin:
-    call = json.loads(line)
-    answer = dict(call=call["call"], result="ok", actions=[])
+PROGRAM = """import os, sys, time
+sys.path.append("{kit}")
+from host import serve_calls
+args = dict()
+def respond(call):
+    answer = dict(actions=[])
     if call["do"] == "configure":
-        args = call["args"]
+        args.update(call["args"])
     if call["do"] == "open":
         {on_open}
     if call["do"] == "export":
         position = call["record"]["position"]
         answer["actions"] = [dict(do=do, position=position) for do in ("skip", "ack")]
         {on_export}
-    print(json.dumps(answer), flush=True)
+    return answer
+serve_calls(respond)
 """
-IMPORTED_IF_USED = ["base64", "urllib.parse", "urllib.request"]
+IMPORTED_IF_USED = ["base64", "json", "urllib.parse", "urllib.request"]
 FAILS = [{"that": "reached", "event": "http.sent", "min": 1000000}]
 INCIDENTS = [{"process": "one-task", "rate": "1/s", "until": "3s", "failures": "80%"}]
 KILL = [{"at": "2s", "fault": "broker.kill", "target": {"broker": 0}, "for": "1s"}]
+EXTRA_RUNS = ["WAGGLE_SHRINK", "WAGGLE_REPEAT", "WAGGLE_WHY"]
 REPORTERS = ["junit=junit.xml", "md=report.md", "json=report.json", "html=page.html", "github"]
 
 
@@ -43,18 +46,11 @@ class Project(unittest.TestCase):
         self.root = self.top / "checkout"
         (self.root / "tests").mkdir(parents=True)
         self.env = {"PATH": f"{WAGGLE.parent}:{os.environ['PATH']}", "WAGGLE_VERBOSE": "1"}
+        self.env |= {name: os.environ[name] for name in EXTRA_RUNS if name in os.environ}
         self.printed = ""
 
     def shell(self, line):
-        done = subprocess.run(
-            ["sh", "-c", line],
-            cwd=self.root,
-            env=self.env,
-            capture_output=True,
-            text=True,
-            errors="replace",
-            check=False,
-        )
+        done = execute("sh", "-c", line, cwd=self.root, env=self.env)
         self.printed += done.stdout + done.stderr
         return done
 
@@ -65,17 +61,13 @@ class Project(unittest.TestCase):
 
     def scenario(self, *exporters, **keys):
         document = {
-            "apiVersion": "waggle/v1alpha1",
-            "name": "s",
-            "cluster": {"brokers": 1, "replicationFactor": 1},
+            "cluster": ONE_BROKER,
             "workload": [{"process": "one-task", "rate": "1/s", "until": "3s", "trickle": "4s"}],
             "exporters": exporters,
             "verify": "brief",
             **keys,
         }
-        (self.root / "tests/s.yaml").write_text(
-            small_cluster.stated(json.dumps(document, indent=1))
-        )
+        write_scenario(document, self.root / "tests/s.yaml")
 
     def run_it(self, status, more="--shrink off", out="out"):
         """Returns the result of the run."""
@@ -88,10 +80,10 @@ class Project(unittest.TestCase):
         return json.loads(self.waggle(line + " --format json", status).stdout)["runs"][0]
 
     def program(self, on_open="pass", on_export="pass", words=(), **keys):
-        source = PROGRAM.format(on_open=on_open, on_export=on_export)
+        source = PROGRAM.format(kit=built.ROOT / "tests/kit", on_open=on_open, on_export=on_export)
         imports = [f"import {name}\n" for name in IMPORTED_IF_USED if f"{name}." in source]
         (self.root / "tests/exporter.py").write_text("".join(imports) + source)
-        command = [sys.executable, "-IS", "exporter.py", *words]
+        command = [sys.executable, "-BIS", "exporter.py", *words]
         return {"id": "x", "type": "stdio", "command": command, **keys}
 
     def library(self, **keys):

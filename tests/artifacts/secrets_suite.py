@@ -66,6 +66,7 @@ class Secrets(Project):
         self.assertTrue(list(self.root.glob("out/runs/*/*/storage/kept")))
         self.assert_clean()
 
+    @pytest.mark.finds_causes
     @pytest.mark.slow
     def test_every_route_to_a_program(self):
         self.env |= {name: marker(name) for name in ("ARG", "VAR", "WORD", "SH", "DB_PASSWORD")}
@@ -144,6 +145,7 @@ class Secrets(Project):
         self.assertNotIn("not available", self.printed)
         self.assert_clean()
 
+    @pytest.mark.shrinks_and_repeats
     @pytest.mark.slow
     def test_rejected_args_and_the_plugin_commands(self):
         self.scenario(self.library(args={"password": marker("a"), "mode": "reject"}))
@@ -164,6 +166,7 @@ class Secrets(Project):
         self.assertIn("*" * len(marker("b")), self.waggle(command, 0).stderr)
         self.assert_clean()
 
+    @pytest.mark.finds_causes
     @pytest.mark.slow
     def test_the_file_of_exporters_from(self):
         self.env["FROM_ENV"] = marker("placeholder")

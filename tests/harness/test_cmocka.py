@@ -13,6 +13,8 @@ import small_cluster
 from commands import execute
 from driving import RECORDER
 
+pytestmark = pytest.mark.no_extra_runs
+
 SCENARIO = """apiVersion: waggle/v1alpha1
 name: orders
 cluster: { brokers: 3, partitions: 1, replicationFactor: 3, backup: { store: simulated } }

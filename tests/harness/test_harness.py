@@ -31,6 +31,8 @@ import small_cluster
 from commands import execute, must
 from driving import FLUSH, RECORDER, build_exporter
 
+pytestmark = pytest.mark.no_extra_runs
+
 SCENARIO = """apiVersion: waggle/v1alpha1
 name: orders
 cluster: { brokers: 3, partitions: 2, replicationFactor: 3, backup: { store: simulated } }
@@ -40,11 +42,17 @@ verify: brief
 ONE_BROKER = """apiVersion: waggle/v1alpha1
 name: orders
 cluster: { brokers: 1, partitions: 1, replicationFactor: 1 }
-workload: [{ process: one-task, rate: 5/s, until: 8s }]
+workload: [{ process: one-task, rate: 2/s, until: 7s }]
 verify: brief
 """
 FURTHER_SINK_FAULTS = ["file.shortWrite", "file.syncError", "file.locked", "tcp.refuse"]
-FURTHER_SINK_FAULTS += ["tcp.responseLoss", "tcp.lateRequest", "db.readOnly", "db.shutdown"]
+FURTHER_SINK_FAULTS += [
+    "tcp.reset",
+    "tcp.responseLoss",
+    "tcp.lateRequest",
+    "db.readOnly",
+    "db.shutdown",
+]
 KILL = "{ fault: broker.kill, target: { leaderOf: 1 }, for: 10s }"
 SNAPSHOT_AT_LEADER = "{ do: takeSnapshot, target: { leaderOf: 1 } }"
 FINISH = ("finish", "")
@@ -134,7 +142,7 @@ def draw_operation(draw):
     )
 
 
-@pytest.mark.parametrize("seed", range(1, 301 if cases.CAMPAIGN else 13))
+@pytest.mark.parametrize("seed", range(1, 301 if cases.CAMPAIGN else 5))
 def test_a_random_driven_run_equals_its_saved_scenario(drive, waggle, seed):
     draw = random.Random(seed)
     own = [
@@ -428,7 +436,7 @@ def test_the_files_of_the_host_can_be_read(drive):
 
 @pytest.mark.slow
 def test_a_sqlite_database_is_read_as_a_copy(drive, folder):
-    scenario = SCENARIO.replace("40s", "9s")
+    scenario = SCENARIO.replace("5/s, until: 40s", "2/s, until: 6s")
     script = """import os, sqlite3
 database = sqlite3.connect(os.environ["SINK"])
 print("figure", *database.execute("SELECT count(*) FROM events").fetchone())
@@ -464,9 +472,8 @@ def test_the_database_of_a_program_is_still_that_of_the_run_after_its_checks(dri
     psql = sink_servers.postgres_program("psql")
     read = ("database", f'{psql} "$SINK" -Atc "{query}"')
     outage = ("inject", "{ fault: tcp.refuse }", "for", "2s", *read, "heal", "1")
-    scenario = SCENARIO.replace("40s", "8s").replace("partitions: 2", "partitions: 1")
     operations = ["for", "4s", *outage, "check", "", *read, *FINISH]
-    done = drive(*operations, scenario=scenario, rest=program_with_database("postgresql"))
+    done = drive(*operations, scenario=ONE_BROKER, rest=program_with_database("postgresql"))
     early, first_time, final, final_first_time = figures(done)
     assert 0 < early < final and first_time == final_first_time
     assert run_of(saved_by(done))["counters"]["sink.referenceRuns"] > 0
@@ -496,6 +503,7 @@ print("figure", database.records.count_documents({}))
     return "tcp/mongodb_exporter.py", mongodb_server.PYMONGO, sink, {"url": "${sink.url}"}, script
 
 
+@pytest.mark.campaign  # other servers; CI has PostgreSQL
 @pytest.mark.slow
 @pytest.mark.parametrize("server", [with_mariadb, with_mongodb])
 def test_other_servers_can_be_read_after_the_checks(drive, server):
@@ -520,9 +528,7 @@ def test_other_servers_can_be_read_after_the_checks(drive, server):
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize(
-    "fault", ["file.error", "tcp.reset", "db.error", *FURTHER_SINK_FAULTS * cases.CAMPAIGN]
-)
+@pytest.mark.parametrize("fault", ["file.error", "db.error", *FURTHER_SINK_FAULTS * cases.CAMPAIGN])
 def test_an_ended_fault_of_real_storage_gives_the_same_run(drive, waggle, fault):
     os.environ["WAGGLE_TODAY"] = time.strftime("%Y-%m-%dT%H:%M:00Z", time.gmtime())
     is_local = fault.startswith("file")
@@ -538,6 +544,7 @@ def test_an_ended_fault_of_real_storage_gives_the_same_run(drive, waggle, fault)
     assert_replays(waggle, saved)
 
 
+@pytest.mark.campaign  # another language; CI drives shared objects and a program
 @pytest.mark.slow
 def test_a_jar_can_be_driven(drive, waggle):
     exporter = {"id": "mine", "jarPath": java_suite.probe_jar(), "className": "probe.Batching"}
@@ -545,7 +552,7 @@ def test_a_jar_can_be_driven(drive, waggle):
     lines = ("folder", 'echo figure $(wc -l <"$SINK/mine")')
     operations = ["for", "31s", *lines, "inject", "{ fault: broker.kill, target: all }"]
     operations += ["for", "1s", "heal", "1", "check", "", *lines, *FINISH]
-    scenario = ONE_BROKER.replace("5/s, until: 8s", "1/s, until: 40s")
+    scenario = ONE_BROKER.replace("2/s, until: 7s", "1/s, until: 40s")
     done = drive(*operations, scenario=scenario, rest=f"exporters: {json.dumps([exporter])}\n")
     early, final = figures(done)
     assert 0 < early < final

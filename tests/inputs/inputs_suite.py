@@ -1,6 +1,4 @@
-"""Scenarios, records and dumps as people bring them.
-
-usage: PYTHONPATH=tests/scenarios inputs_suite.py WAGGLE [CASE...]"""
+"""Scenarios, records and dumps as people bring them."""
 
 import base64
 import gzip
@@ -12,6 +10,7 @@ from unittest import SkipTest
 
 import cases
 import pytest
+from commands import execute
 from wire_suite import ENTRY, RECORD, real_dump
 
 SCENARIO = """apiVersion: waggle/v1alpha1
@@ -185,6 +184,5 @@ def test_an_endless_value_is_rejected(bench):
         ('{"a":"""', b"1: no record was found in the first 64 MiB or 5 million lines" + advice),
         (after_a_record, b"2: " + too_large),
     ]:
-        command = ["sh", "-c", feed, bench.binary, beginning]
-        done = subprocess.run(command, capture_output=True, check=False)
-        assert (done.returncode, done.stderr) == (2, b"waggle: -:" + error + b"\n"), done
+        done = execute("sh", "-c", feed, bench.binary, beginning, code=2)
+        assert done.stderr.encode() == b"waggle: -:" + error + b"\n"

@@ -5,6 +5,9 @@ from pathlib import Path
 
 import memory_cap
 import pytest
+from commands import write_scenario
+
+pytestmark = pytest.mark.no_extra_runs
 
 MODEL = """<definitions xmlns="http://www.omg.org/spec/BPMN/20100524/MODEL"
     xmlns:zeebe="http://camunda.org/schema/zeebe/1.0">
@@ -23,30 +26,27 @@ MODEL = """<definitions xmlns="http://www.omg.org/spec/BPMN/20100524/MODEL"
 </definitions>"""
 
 
-def write(**keys):
+def scenario_with(**keys):
     scenario = {
-        "apiVersion": "waggle/v1alpha1",
-        "name": "s",
         "cluster": {"preset": "small", "brokers": 1, "replicationFactor": 1},
         "workload": [{"process": "one-task", "rate": "2/s", "until": "3s"}],
         "exporters": [{"id": "archive", "type": "recorder"}],
         "verify": "brief",
     }
-    Path("s.yaml").write_text(json.dumps(scenario | keys))
-    return "s.yaml"
+    return write_scenario(scenario | keys, small=False)
 
 
 def test_a_collection_larger_than_one_batch_completes(waggle):
     Path("many.bpmn").write_text(MODEL)
     load = {"process": "many", "burst": {"size": 1, "every": "2s"}, "until": "3s"}
-    scenario = write(processes=[{"bpmn": "many.bpmn"}], workload=[load])
+    scenario = scenario_with(processes=[{"bpmn": "many.bpmn"}], workload=[load])
     said = " ".join(waggle("run", scenario, "--seed", 1).stdout.split())
     assert "instances 1 completed" in said and "banned" not in said
 
 
 def test_a_share_of_a_large_disk_is_kept_free(waggle):
     disk = {"size": "512TiB", "freeSpace": {"processing": "50%"}}
-    scenario = write(cluster={"brokers": 1, "replicationFactor": 1, "disk": disk})
+    scenario = scenario_with(cluster={"brokers": 1, "replicationFactor": 1, "disk": disk})
     waggle("run", scenario, "--seed", 1, "--out", "out")
     (run,) = json.loads(Path("out/results.json").read_text())["runs"]
     assert (run["usage"]["disk_bytes"], run["usage"]["reserve_bytes"]) == (512 << 40, 256 << 40)
@@ -68,7 +68,7 @@ def test_thousands_of_children_are_terminated(waggle, how):
         cancel = {"send": "PROCESS_INSTANCE.CANCEL", "for": "instance", "after": "20s"}
         process["commands"] = [started | cancel]
     load = {"process": "many", "burst": {"size": 1, "every": "40s"}, "until": "60s"}
-    scenario = write(processes=[process], workload=[load])
+    scenario = scenario_with(processes=[process], workload=[load])
     said = " ".join(waggle("run", scenario, "--seed", 1, "--out", "out").stdout.split())
     assert "0 still open" in said and "banned" not in said and "by Waggle" not in said
     (run,) = json.loads(Path("out/results.json").read_text())["runs"]
@@ -80,13 +80,13 @@ def test_thousands_of_children_are_terminated(waggle, how):
 
 def test_capacity_keeps_the_size_of_a_large_disk(waggle):
     cluster = {"brokers": 1, "replicationFactor": 1, "disk": {"size": "64TiB"}}
-    said = waggle("capacity", write(cluster=cluster)).stdout
+    said = waggle("capacity", scenario_with(cluster=cluster)).stdout
     assert "The 64.0 TiB disks are large enough" in said
 
 
 def test_a_fault_and_an_expectation_may_name_many_tebibytes(waggle):
     disk = {"size": "64TiB", "freeSpace": {"processing": "16TiB"}}
-    scenario = write(
+    scenario = scenario_with(
         cluster={"brokers": 1, "replicationFactor": 1, "disk": disk},
         faults=[{"at": "1s", "fault": "disk.full", "target": "all", "free": "8TiB", "for": "1s"}],
         expect=[{"that": "logBytes", "max": "16TiB"}],

@@ -12,6 +12,8 @@ import large_models
 import memory_cap
 import pytest
 
+pytestmark = pytest.mark.no_extra_runs
+
 LIMIT = 4 << 20
 PADDING = "".join(f'<task xmlns="{large_models.BPMN}" id="padding{i}"/>' for i in range(300))
 
@@ -20,8 +22,6 @@ def scenario_of(model, load=None, **cluster):
     """One instance, with time to complete."""
     Path("large.bpmn").write_text(model)
     scenario = {
-        "apiVersion": "waggle/v1alpha1",
-        "name": "s",
         "cluster": {"brokers": 1, "replicationFactor": 1, **cluster},
         "processes": [{"bpmn": "large.bpmn"}],
         "workload": [{"process": "large", "burst": {"size": 1, "every": "5m"}, "until": "9m"}],
@@ -29,8 +29,7 @@ def scenario_of(model, load=None, **cluster):
         "verify": "brief",
     }
     scenario["workload"][0].update(load or {})
-    Path("s.yaml").write_text(json.dumps(scenario))
-    return "s.yaml"
+    return commands.write_scenario(scenario, small=False)
 
 
 @pytest.mark.parametrize(
@@ -116,7 +115,7 @@ def test_every_kind_of_element_works_with_a_number_above_255(waggle, name):
         text, count = re.subn(r"<(\w+:)?process [^>]*>", rf"\g<0>{PADDING}", model.read_text())
         assert count > 0
         model.write_text(text)
-    waggle("run", f"padded/{name}.yaml", "--seed", 1)
+    waggle("run", f"padded/{name}.yaml", "--seed", 1, "--set", "verify=brief")
 
 
 @pytest.mark.parametrize(
@@ -128,7 +127,7 @@ def test_every_kind_of_element_works_with_a_number_above_255(waggle, name):
         pytest.param("inclusive", 100, 1.25, marks=pytest.mark.costly),
         pytest.param("nested", 30, 1.25, marks=pytest.mark.costly),
         pytest.param("events", 100, 1.25, marks=pytest.mark.costly),
-        pytest.param("migrated", 260, 1.25, marks=pytest.mark.slow),
+        pytest.param("migrated", 260, 1.25, marks=pytest.mark.campaign),
         # FEEL's contexts and the checkers search an element's variables, of which there are 200.
         pytest.param("mappings", 20, 2, marks=pytest.mark.slow),
     ],

@@ -1,13 +1,17 @@
 """Under any `ulimit -v`, a command either works or names the memory as the cause."""
 
+import functools
 import json
 import subprocess
 from pathlib import Path
 
 import built
+import commands
 import large_models
 import memory_cap
 import pytest
+
+pytestmark = pytest.mark.no_extra_runs
 
 RECORD = {
     "partitionId": 1,
@@ -40,10 +44,10 @@ FILES = {
 
 
 def run_within(mib, *words):
-    cap = memory_cap.of(mib)
-    return subprocess.run([built.WAGGLE, *words], capture_output=True, preexec_fn=cap, check=False)
+    return commands.waggle(*words, code=None, preexec_fn=memory_cap.of(mib))
 
 
+@functools.cache
 def least_mib():
     """With less, the program itself does not fit."""
     return next(mib for mib in range(8, 64) if run_within(mib, "--version").returncode == 0)
@@ -88,5 +92,5 @@ def test_a_worker_that_cannot_start_names_the_memory():
     Path("s.yaml").write_text(FILES["s.yaml"]())
     least = least_mib()
     errors = [run_within(least + step / 16, "check", "s.yaml").stderr for step in range(-16, 32)]
-    assert [each for each in errors if b"internal command" in each] == []
-    assert any(b"out of memory" in each and b"s.yaml" in each for each in errors)
+    assert [each for each in errors if "internal command" in each] == []
+    assert any("out of memory" in each and "s.yaml" in each for each in errors)

@@ -16,6 +16,8 @@ from xml.sax.saxutils import quoteattr
 import built
 import pytest
 
+pytestmark = pytest.mark.no_extra_runs
+
 ACTIVE = re.compile(
     r"[\x00-\x08\x0b-\x1f\x7f-\x9f\u202a-\u202e\u2066-\u2069]|^\s*::[a-z]|##(?:vso|teamcity)?\[",
     re.MULTILINE,
@@ -25,18 +27,20 @@ COMMANDS += ["##vso[task.complete]", "##v###teamcity[x]"]
 CONTROLS = ["\x1b[2K", "\x1b[8m", "\x1b]0;title\x07", "\r", "\x9b2K", "\x85", "\x7f", "\x08"]
 CONTROLS += ["\u202e", "\u2067"]
 SEEDS = range(2)
-TALKER = """import json, os, sys
-text = json.load(open(sys.argv[1]))
-for line in sys.stdin:
-    call = json.loads(line)
-    answer = {"call": call["call"], "result": "ok"}
+TALKER = """import os, sys
+sys.path.append("%s/tests/kit")
+from host import loads, serve_calls
+text = loads(open(sys.argv[1]).read())
+def respond(call):
+    answer = {}
     if call["do"] == "open":
         for byte in text.encode() + b"\\xff\\x9b\\n":
             os.write(2, bytes([byte]))
         answer["actions"] = [{"do": "log", "level": "error", "text": text}]
     if call["do"] == sys.argv[2]:
         answer.update(result=sys.argv[3], reason=text)
-    print(json.dumps(answer), flush=True)
+    return answer
+serve_calls(respond)
 """
 SCENARIO = {
     "apiVersion": "waggle/v1alpha1",
@@ -99,9 +103,9 @@ def with_each_string_replaced(document, text):
 
 
 def talker(text, call="none", result="ok"):
-    Path("talker.py").write_text(TALKER)
+    Path("talker.py").write_text(TALKER % built.ROOT)
     files = [str(Path(name).resolve()) for name in ("talker.py", save("text.json", text))]
-    return [sys.executable, *files, call, result, text]
+    return [sys.executable, "-S", *files, call, result, text]
 
 
 def scenario_with(command):
@@ -109,11 +113,12 @@ def scenario_with(command):
     return save("s.yaml", {**SCENARIO, "exporters": exporters})
 
 
-@pytest.mark.parametrize("seed", SEEDS)
-def test_each_field_of_a_scenario(seed):
+@pytest.mark.shrinks_and_repeats
+@pytest.mark.finds_causes
+def test_each_field_of_a_scenario():
     assert "FAILED" in said("run", save("s.yaml", SCENARIO), "--seed", 1)
     shown = 0
-    for scenario in with_each_string_replaced(SCENARIO, hostile(seed)):
+    for scenario in with_each_string_replaced(SCENARIO, hostile(1)):
         name = save("s.yaml", scenario)
         shown += "mark" in said("run", name, "--seed", 1, "--verbose") + said("list", name)
     assert shown >= 20
@@ -132,8 +137,9 @@ def test_each_option_and_argument_of_each_command(seed):
     assert tried > 50 and "mark" in said(text) and "mark" in said("run", "--" + text)
 
 
-@pytest.mark.parametrize("seed", SEEDS)
-@pytest.mark.parametrize(("call", "result"), [("configure", "fatal"), ("export", "retry")])
+@pytest.mark.parametrize(
+    ("call", "result", "seed"), [("configure", "fatal", 0), ("export", "retry", 1)]
+)
 def test_what_a_program_prints_logs_and_answers(call, result, seed):
     scenario = scenario_with(talker(hostile(seed), call, result))
     assert said("run", scenario, "--seed", 1).count("mark") >= 2
@@ -146,11 +152,6 @@ def test_the_trace(form):
     recording = ["--answers", "out/runs/s/1/answers.bin"]
     trace = said("replay", scenario, "--seed", 1, *recording, "--trace-format", form)
     assert trace.count("mark") >= 3
-
-
-def test_the_card():
-    command = talker(hostile(0), "export", "retry")
-    assert "mark" in said("test", "--only", "steady", "--verbose", "--", *command)
 
 
 def test_each_attribute_of_a_model():
@@ -235,11 +236,11 @@ def test_a_report_that_is_sent_to_a_standard_stream(kind, stream):
     assert report.count("error]mark") > plain.count("error]mark")
 
 
-def test_the_reports_of_the_card_on_standard_output():
+def test_the_card_and_its_reports_on_standard_output():
     command = talker(hostile(0), "export", "retry")
     reporters = ["--reporter", "junit=/dev/stdout", "--reporter", "html=/dev/stdout"]
-    text = said("test", "--only", "steady", *reporters, "--", *command)
-    assert "</testsuites>" in text and "</html>" in text
+    text = said("test", "--only", "steady", "--verbose", *reporters, "--", *command)
+    assert "mark" in text and "</testsuites>" in text and "</html>" in text
 
 
 def logged(*words):
@@ -269,6 +270,8 @@ def test_the_trace_reaches_the_call_that_crashes():
     assert "PLUGIN_CALL" in events[-1]
 
 
+@pytest.mark.finds_causes
+@pytest.mark.shrinks_and_repeats
 def test_suggested_commands_are_quoted():
     odd = "it's $(a) b"
     scenario, out = save(f"{odd}.yaml", SCENARIO), f"{odd} out"

@@ -74,7 +74,7 @@ def scenarios(source):
             if not name.endswith(".yaml"):
                 continue
             with open(os.path.join(folder, name), encoding="utf-8") as file:
-                scenario = yaml.safe_load(file)
+                scenario = yaml.load(file, yaml.CSafeLoader)
             if "nemesis" in scenario:
                 found = set()
                 used(scenario, "", found)

@@ -6,19 +6,19 @@ that what was never reached is named and can fail a sweep."""
 
 import json
 import re
-import subprocess
 from pathlib import Path
 
 import built
 import pytest
 import small_cluster
+from commands import execute
 
 LEAST = 120
 
 # In this run broker 0, which leads partition 1, is killed once and nothing else goes wrong.
 SCENARIO = """apiVersion: waggle/v1alpha1
 name: one-kill
-workload: [{ process: one-task, rate: 20/s, until: 40s }]
+workload: [{ process: one-task, rate: 2/s, until: 25s }]
 exporters: [{ id: recorder, type: recorder }]
 faults:
   - { at: 10s, fault: broker.kill, target: { leaderOf: 1 }, for: 10s }
@@ -74,7 +74,7 @@ def check_run(waggle: str, folder: Path) -> list[str]:
         "--reporter",
         f"md={folder / 'report.md'}",
     ]
-    done = subprocess.run(command, capture_output=True, text=True, check=False)
+    done = execute(*command)
     reached = json.loads((folder / "out/results.json").read_text())["reached"]
     expected = {
         ("faults", "broker.kill"): 2,

@@ -9,25 +9,27 @@ from pathlib import Path
 import pytest
 import yaml
 from built import ROOT
+from commands import write_scenario
+
+pytestmark = pytest.mark.no_extra_runs
 
 VERSIONS = ["8.6", "8.7", "8.8", "8.9", "8.10"]
 INCLUDE = "includeVariablesInJobCompletedEvent"
-SCENARIO = {"apiVersion": "waggle/v1alpha1", "name": "s", "verify": "brief"}
 ORDERS = {
     "processes": [{"bpmn": "order.bpmn", "answers": [{"for": "pay", "variables": {"receipt": 1}}]}],
     "workload": [{"process": "order", "rate": "2/s", "until": "2s"}],
 }
-NEEDS_RECEIPT = """import json, sys
-for line in sys.stdin:
-    call = json.loads(line)
-    answer, record = {"call": call["call"], "result": "ok"}, call.get("record")
-    if record:
+NEEDS_RECEIPT = """import sys
+sys.path.append("%s/tests/kit")
+from host import dumps, serve_calls
+def respond(call):
+    if record := call.get("record"):
         position = record["position"]
         if (record["valueType"], record["intent"]) == ("JOB", "COMPLETED"):
             assert record["value"]["type"] != "pay" or record["value"]["variables"]["receipt"]
-        put = {"do": "put", "position": position, "document": json.dumps(record)}
-        answer["actions"] = [put, {"do": "flush"}, {"do": "ack", "position": position}]
-    print(json.dumps(answer), flush=True)
+        put = {"do": "put", "position": position, "document": dumps(record)}
+        return [put, {"do": "flush"}, {"do": "ack", "position": position}]
+serve_calls(respond)
 """
 
 
@@ -38,7 +40,7 @@ def model(folder):
 
 def run(waggle, *words, code=0, **keys):
     """Returns the copy in the run directory, which has every setting."""
-    Path("s.yaml").write_text(json.dumps(SCENARIO | keys))
+    write_scenario(keys, small=False, verify="brief")
     waggle("run", "s.yaml", "--seed", 1, "--out", "out", *words, code=code)
     return yaml.safe_load(Path("out/scenarios/s.yaml").read_text())
 
@@ -133,14 +135,14 @@ def test_the_checkers_follow_the_variables_of_listeners_and_ad_hoc_jobs(waggle):
 
 @pytest.mark.parametrize(("cluster", "code"), [({}, 1), ({INCLUDE: True}, 0)])
 def test_an_exporter_that_reads_them_there_fails(waggle, cluster, code):
-    Path("e.py").write_text(NEEDS_RECEIPT)
+    Path("e.py").write_text(NEEDS_RECEIPT % ROOT)
     exporters = [{"id": "a", "type": "stdio", "command": [sys.executable, "-S", "e.py"]}]
     run(waggle, cluster=cluster, exporters=exporters, code=code, **ORDERS)
 
 
 def test_the_card_and_the_swarm_keep_the_setting(waggle):
     keys = {"cluster": {INCLUDE: True}, "exporters": [{"id": "a", "type": "recorder"}]}
-    Path("s.yaml").write_text(json.dumps(SCENARIO | ORDERS | keys))
+    write_scenario(ORDERS | keys, small=False, verify="brief")
     waggle("test", "s.yaml", "--only", "steady", "--out", "card")
     drawn = waggle("swarm", "s.yaml", "--seed", 1, "--print").stdout
     for text in (Path("card/steady.yaml").read_text(), drawn):

@@ -5,7 +5,7 @@ from pathlib import Path
 
 import built
 import pytest
-from commands import must, waggle
+from commands import must, waggle, write_scenario
 
 pytestmark = pytest.mark.no_extra_runs
 
@@ -17,18 +17,16 @@ RARE_FLUSH = {"id": "archive", "type": "recorder", "args": {"bulk": RARE_BULK}}
 EARLY_SNAPSHOT = {"at": "35s", "do": "takeSnapshot"}
 
 
-def write(**keys):
+def with_recorder(**keys):
     scenario = {
-        "apiVersion": "waggle/v1alpha1",
-        "name": "s",
         "workload": [LOAD],
         "exporters": [{"id": "archive", "type": "recorder"}],
     }
-    Path("s.yaml").write_text(json.dumps(scenario | keys))
+    write_scenario(scenario | keys, small=False)
 
 
 def runs_of(seeds, **keys):
-    write(**keys)
+    with_recorder(**keys)
     return json.loads(waggle("run", "s.yaml", "--seeds", seeds, "--format", "json").stdout)["runs"]
 
 
@@ -99,7 +97,7 @@ def test_an_earlier_release_keeps_its_runs():
 
 
 def test_the_summary_says_what_held_the_log_and_that_it_was_compacted():
-    write(
+    with_recorder(
         faults=[{"at": "5s", "fault": "sink.down", "for": "1m"}],
         steps=[{"at": "60s", "do": "takeSnapshot"}],
         workload=[LOAD | {"until": "80s"}],

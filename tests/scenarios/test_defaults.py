@@ -5,21 +5,22 @@ from pathlib import Path
 
 import pytest
 import yaml
+from commands import write_scenario
+
+pytestmark = pytest.mark.no_extra_runs
 
 KILL = {"at": "30s", "fault": "broker.kill", "target": {"leaderOf": 1}, "for": "10s"}
 SMALL = {"preset": "small", "version": "8.6"}
 MIB = 1 << 20
 
 
-def write(rate="5/s", **keys):
+def with_defaults(rate="5/s", **keys):
     scenario = {
-        "apiVersion": "waggle/v1alpha1",
-        "name": "s",
         "workload": [{"process": "one-task", "rate": rate}],
         "exporters": [{"id": "archive", "type": "recorder"}],
         "verify": "brief",
     }
-    Path("s.yaml").write_text(json.dumps(scenario | keys))
+    write_scenario(scenario | keys, small=False)
 
 
 def limit(name, most):
@@ -44,7 +45,7 @@ def stored_twice(runs):
 
 
 def test_the_copy_states_camundas_settings(runs):
-    write(duration="2s")
+    with_defaults(duration="2s")
     runs("--seed", 1)
     cluster = copy()["cluster"]
     assert [cluster[key] for key in ("preset", "costs", "version")] == [
@@ -58,18 +59,20 @@ def test_the_copy_states_camundas_settings(runs):
 
 def test_the_seed_chooses_the_phase_of_the_distribution(runs):
     """At 30s, positions have just been distributed if the timer starts with the cluster."""
-    write(cluster=SMALL, faults=[KILL], expect=limit("storedTwice", 500))
+    with_defaults("1/s", cluster=SMALL, faults=[KILL], expect=limit("storedTwice", 100))
     free = runs(code=1)
     assert len(free) == 20
-    assert min(stored_twice(free)) < 500 and max(stored_twice(free)) > 2000
+    assert min(stored_twice(free)) < 100 and max(stored_twice(free)) > 400
     kills = {each["at_ns"] for run in free for each in run["actions"] if "kill" in each["name"]}
     assert kills == {30 * 10**9}
-    assert max(stored_twice(runs("--set", "anyMoment=off", "--seeds", 4))) < 500
+    assert max(stored_twice(runs("--set", "anyMoment=off", "--seeds", 4))) < 100
 
 
 def test_the_seed_chooses_the_phase_of_snapshots(runs):
     """With a fixed phase, no snapshot precedes the first minute, so all is delivered again."""
-    write("1/s", cluster=SMALL, faults=[{"at": "50s", "fault": "cluster.powerLoss", "for": "2s"}])
+    with_defaults(
+        "1/s", cluster=SMALL, faults=[{"at": "50s", "fault": "cluster.powerLoss", "for": "2s"}]
+    )
     fixed = stored_twice(runs("--set", "anyMoment=off", "--seeds", 6))
     assert min(stored_twice(runs("--seeds", 6))) < min(fixed) / 2
 
@@ -80,14 +83,14 @@ def test_the_seed_chooses_the_phase_of_backups(runs):
         return {each["at_ns"] for each in actions if each["name"] == "backups"}
 
     backup = {"store": "simulated", "every": "10s"}
-    write("1/s", cluster=SMALL | {"backup": backup}, duration="20s")
+    with_defaults("1/s", cluster=SMALL | {"backup": backup}, duration="20s")
     times = first_backups()
     assert len(times) == 4 and 0 < min(times) < max(times) <= 10**10
     assert first_backups("--set", "anyMoment=off") == {10**10}
 
 
 def test_recorded_choices_include_the_phase(runs, waggle):
-    write(cluster=SMALL, faults=[KILL], expect=limit("storedTwice", 0))
+    with_defaults("1/s", cluster=SMALL, faults=[KILL], expect=limit("storedTwice", 0))
     [run] = runs("--seed", 5, code=1)
     replay = waggle("replay", "s.yaml", "--choices", "out/runs/s/5/choices.txt", code=1)
     assert run["hash"] in replay.stdout
@@ -103,7 +106,7 @@ def test_recorded_choices_include_the_phase(runs, waggle):
     ],
 )
 def test_limits_get_twenty_seeds(runs, keys, count):
-    write(duration="2s", **keys)
+    with_defaults(duration="2s", **keys)
     runs("--seed", 1)
     assert copy()["seeds"]["demo"] == count
 
@@ -117,13 +120,13 @@ def test_limits_get_twenty_seeds(runs, keys, count):
     ],
 )
 def test_a_scenario_that_implies_an_older_version_gets_it(runs, keys, version):
-    write("1/s", duration="2s", **keys)
+    with_defaults("1/s", duration="2s", **keys)
     runs("--seed", 1)
     assert copy()["cluster"]["version"] == version
 
 
 def test_a_tiny_disk_gets_small_segments_and_a_warning(runs, waggle):
-    write(cluster={"disk": {"size": "64MiB"}}, duration="2s")
+    with_defaults(cluster={"disk": {"size": "64MiB"}}, duration="2s")
     assert "too small for Zeebe's log segments" in waggle("check", "s.yaml").stderr
     runs("--seed", 1)
     assert copy()["cluster"]["logSegmentSize"] == "1MiB"
@@ -131,20 +134,20 @@ def test_a_tiny_disk_gets_small_segments_and_a_warning(runs, waggle):
 
 
 def test_a_fixed_limit_chooses_its_algorithm(runs):
-    write(cluster={"flowControl": {"request": {"fixed": {"limit": 50}}}}, duration="2s")
+    with_defaults(cluster={"flowControl": {"request": {"fixed": {"limit": 50}}}}, duration="2s")
     runs("--seed", 1)
     assert copy()["cluster"]["flowControl"]["request"]["algorithm"] == "fixed"
 
 
 def test_the_earlier_name_of_the_fast_costs_is_accepted(runs):
-    write(cluster={"costs": "default"}, duration="2s")
+    with_defaults(cluster={"costs": "default"}, duration="2s")
     runs("--seed", 1)
     assert copy()["cluster"]["costs"] == "fast"
 
 
 @pytest.mark.slow
 def test_exporting_recovers_as_slowly_as_in_production(runs):
-    write(
+    with_defaults(
         "66/s",
         exporters=[{"id": "es", "type": "elasticsearch"}],
         faults=[{"at": "1s", "fault": "service.refused", "for": "30s"}],
@@ -156,7 +159,7 @@ def test_exporting_recovers_as_slowly_as_in_production(runs):
 
 @pytest.mark.slow
 def test_an_outage_fills_no_unstated_disk(runs):
-    write(
+    with_defaults(
         workload=[{"process": "one-task", "rate": "10/s", "variables": "16KiB"}],
         faults=[{"at": "1s", "fault": "sink.down", "for": "90s"}],
         expect=limit("failedRequests", 0),
@@ -167,7 +170,7 @@ def test_an_outage_fills_no_unstated_disk(runs):
 
 @pytest.mark.slow
 def test_a_removed_exporter_holds_the_log_as_in_the_newest_version(runs):
-    write(
+    with_defaults(
         cluster={"preset": "small"},
         duration="5m",
         exporters=[{"id": "archive", "type": "recorder"}, {"id": "old", "type": "recorder"}],
@@ -183,7 +186,7 @@ def test_a_removed_exporter_holds_the_log_as_in_the_newest_version(runs):
 
 @pytest.mark.slow
 def test_capacity_leaves_room_for_zeebes_reserve(waggle):
-    write("1/s", duration="1m")
+    with_defaults("1/s", duration="1m")
     said = waggle("capacity", "s.yaml", "--outage", "5m", "--format", "json").stdout
     assert json.loads(said)["needed_disk_bytes"] > 2048 * MIB
 
@@ -193,6 +196,7 @@ def test_capacity_asks_for_the_rate_of_a_deployment(waggle):
     assert "--rate" in waggle("capacity", "values.yaml", code=2).stderr
 
 
+@pytest.mark.shrinks_and_repeats
 def test_the_card_has_the_newest_version_and_states_its_settings(waggle):
     said = waggle("test", "recorder", "--only", "purge", "--format", "json").stdout
     assert json.loads(said)["situations"][-1]["verdict"] == "passed"

@@ -7,8 +7,11 @@ import re
 from pathlib import Path
 
 import cases
+import commands
 import pytest
 import yaml
+
+pytestmark = pytest.mark.no_extra_runs
 
 HEAD = {"apiVersion": "waggle/v1alpha1", "name": "child"}
 BASE = {
@@ -18,10 +21,9 @@ BASE = {
 }
 
 
-def write(path, document):
-    Path(path).parent.mkdir(parents=True, exist_ok=True)
+def write_yaml(path, document):
     text = document if isinstance(document, str) else yaml.safe_dump(document, sort_keys=False)
-    Path(path).write_text(text, encoding="utf-8")
+    commands.write(path, text)
 
 
 def merged(lower, upper):
@@ -54,14 +56,14 @@ def drawn_layer(rng):
 def test_a_chain_of_files_is_saved_like_their_merge(waggle, seed):
     rng = random.Random(seed)
     whole, last = BASE, "base.yaml"
-    write(last, {**BASE, "name": "other", "question": "Not inherited?"})
+    write_yaml(last, {**BASE, "name": "other", "question": "Not inherited?"})
     count = rng.randint(1, 8)
     for number in range(1, count + 1):
         path = os.path.join(rng.choice([".", "x", "x/y", "z"]), f"{number}.yaml")
         layer = {**(HEAD if number == count else {}), **drawn_layer(rng)}
-        write(path, {**layer, "extends": os.path.relpath(last, os.path.dirname(path))})
+        write_yaml(path, {**layer, "extends": os.path.relpath(last, os.path.dirname(path))})
         whole, last = merged(whole, layer), path
-    write("whole.yaml", whole)
+    write_yaml("whole.yaml", whole)
     waggle("run", last, "--seed", 1, "--out", "a")
     waggle("run", "whole.yaml", "--seed", 1, "--out", "b")
     first, second = (Path(out, "scenarios/child.yaml").read_text("utf-8") for out in "ab")
@@ -81,9 +83,9 @@ def test_a_chain_of_files_is_saved_like_their_merge(waggle, seed):
     ],
 )
 def test_an_error_names_the_file_and_line_that_have_it(waggle, base, place, message):
-    write("team/base.yaml", base)
-    write("team/middle.yaml", "extends: base.yaml\ncluster: { partitions: 2 }\n")
-    write("child.yaml", {**HEAD, "extends": "team/middle.yaml", **BASE})
+    write_yaml("team/base.yaml", base)
+    write_yaml("team/middle.yaml", "extends: base.yaml\ncluster: { partitions: 2 }\n")
+    write_yaml("child.yaml", {**HEAD, "extends": "team/middle.yaml", **BASE})
     errors = waggle("check", "child.yaml", code=2).stderr
     assert errors.startswith(f"{place}: error")
     assert message in errors
@@ -91,8 +93,8 @@ def test_an_error_names_the_file_and_line_that_have_it(waggle, base, place, mess
 
 def test_a_chain_of_nine_base_files_is_rejected(waggle):
     for number in range(9):
-        write(f"{number}.yaml", {**HEAD, "extends": f"{number + 1}.yaml"})
-    write("9.yaml", BASE)
+        write_yaml(f"{number}.yaml", {**HEAD, "extends": f"{number + 1}.yaml"})
+    write_yaml("9.yaml", BASE)
     waggle("check", "1.yaml")
     assert "at most 8 base files" in waggle("check", "0.yaml", code=2).stderr
     assert "only be written" in waggle("run", "1.yaml", "--set", "extends=9.yaml", code=2).stderr
@@ -100,8 +102,8 @@ def test_a_chain_of_nine_base_files_is_rejected(waggle):
 
 def test_a_shrunk_copy_needs_no_base_file(waggle):
     limit = {"that": "reached", "event": "exporter.export", "max": 1}
-    write("team/base.yaml", {**BASE, "expect": [limit]})
-    write("child.yaml", {**HEAD, "extends": "team/base.yaml"})
+    write_yaml("team/base.yaml", {**BASE, "expect": [limit]})
+    write_yaml("child.yaml", {**HEAD, "extends": "team/base.yaml"})
     waggle("run", "child.yaml", "--seed", 1, "--out", "out", "--shrink", "20s", "-j", 1, code=1)
     Path("team/base.yaml").unlink()
     for copy in ("out/scenarios/child.yaml", "out/runs/child/1/shrunk.yaml"):
@@ -111,9 +113,9 @@ def test_a_shrunk_copy_needs_no_base_file(waggle):
 
 @pytest.mark.details
 def test_shards_with_different_base_files_are_not_merged(waggle):
-    write("child.yaml", {**HEAD, "extends": "base.yaml"})
+    write_yaml("child.yaml", {**HEAD, "extends": "base.yaml"})
     for shard in (1, 2):
-        write("base.yaml", {**BASE, "duration": f"{shard}s"})
+        write_yaml("base.yaml", {**BASE, "duration": f"{shard}s"})
         waggle("run", "child.yaml", "--seeds", 2, "--shard", f"{shard}/2", "--out", f"s/{shard}")
     said = [
         waggle("merge", "s", "--out", "merged", code=2).stderr,
@@ -125,15 +127,15 @@ def test_shards_with_different_base_files_are_not_merged(waggle):
 
 
 def test_a_run_names_the_lines_of_inherited_entries(waggle):
-    write(
+    write_yaml(
         "team/base.yaml",
         "expect:\n"
         "  - { that: reached, event: exporter.export, min: 1 }\n"
         "  - { that: reached, event: exporter.export, max: 1 }\n"
         "faults: [{ at: 1s, fault: broker.kill, target: { leaderOf: 1 }, for: 1s }]\n",
     )
-    write("team/middle.yaml", "extends: base.yaml\n")
-    write("own/child.yaml", {**HEAD, "extends": "../team/middle.yaml", **BASE})
+    write_yaml("team/middle.yaml", "extends: base.yaml\n")
+    write_yaml("own/child.yaml", {**HEAD, "extends": "../team/middle.yaml", **BASE})
     words = ["own/child.yaml", "--seed", 1, "--out", "out", "--shrink", "20s", "-j", 1]
     done = waggle("run", *words, "--reporter", "github", code=1)
     assert "(base.yaml:3)" in done.stdout
@@ -150,7 +152,7 @@ def test_a_run_names_the_lines_of_inherited_entries(waggle):
 
 @pytest.mark.parametrize("encoding", ["utf-8-sig", "utf-16"])
 def test_a_base_file_as_an_editor_saves_it(waggle, encoding):
-    write("child.yaml", {**HEAD, "extends": "base.yaml", **BASE})
+    write_yaml("child.yaml", {**HEAD, "extends": "base.yaml", **BASE})
     Path("base.yaml").write_bytes("cluster:\r\n  brokers: 3\r\n".encode(encoding))
     waggle("check", "child.yaml")
     Path("base.yaml").write_bytes("cluster:\r\n  brokers: 3\u200b\r\n".encode(encoding))
@@ -178,10 +180,10 @@ FOREIGN = [
 @pytest.mark.parametrize("text", FOREIGN)
 @pytest.mark.details
 def test_an_error_does_not_quote_a_file_that_is_no_scenario(waggle, text):
-    write("private", text)
-    write("child.yaml", {**HEAD, "extends": "private", **BASE})
+    write_yaml("private", text)
+    write_yaml("child.yaml", {**HEAD, "extends": "private", **BASE})
     history = {"id": "a", "type": "recorder", "sink": {"history": "private"}}
-    write("history.yaml", {**HEAD, **BASE, "exporters": [history]})
+    write_yaml("history.yaml", {**HEAD, **BASE, "exporters": [history]})
     for words in (
         ["check", "child.yaml"],
         ["check", "private"],
@@ -194,11 +196,11 @@ def test_an_error_does_not_quote_a_file_that_is_no_scenario(waggle, text):
 
 
 def test_a_database_does_not_quote_a_schema_that_is_no_sql(waggle):
-    write("private", FOREIGN[0])
+    write_yaml("private", FOREIGN[0])
     sink = {"database": "sqlite", "schema": "private"}
     exporter = {"id": "a", "type": "stdio", "command": ["true"], "sink": sink}
     exporter["args"] = {"file": "${sink.database}"}
-    write("child.yaml", {**HEAD, **BASE, "exporters": [exporter]})
+    write_yaml("child.yaml", {**HEAD, **BASE, "exporters": [exporter]})
     errors = waggle("run", "child.yaml", "--seed", 1, code=2).stderr
     assert "no SQL statement" in errors
     assert "hunter2" not in errors
@@ -216,13 +218,13 @@ def test_a_database_does_not_quote_a_schema_that_is_no_sql(waggle):
     ],
 )
 def test_a_scenario_with_a_mistake_keeps_its_helpful_error(waggle, text, said):
-    write("own.yaml", text)
+    write_yaml("own.yaml", text)
     assert said in waggle("check", "own.yaml", code=2).stderr
 
 
 def test_a_base_file_with_a_typo_needs_no_version(waggle):
-    write("base.yaml", "worklod: []\n")
-    write("child.yaml", {**HEAD, "extends": "base.yaml"})
+    write_yaml("base.yaml", "worklod: []\n")
+    write_yaml("child.yaml", {**HEAD, "extends": "base.yaml"})
     errors = waggle("check", "child.yaml", code=2).stderr
     assert "did you mean `workload`?" in errors
     assert "apiVersion" not in errors
@@ -233,7 +235,7 @@ def test_a_pipe_or_device_is_refused_at_once(waggle, path):
     os.mkfifo("pipe")
     history = {"id": "a", "type": "recorder", "sink": {"history": path}}
     for keys in ({"extends": path}, {"exportersFrom": path}, {"exporters": [history]}):
-        write("child.yaml", {**HEAD, **BASE, **keys})
+        write_yaml("child.yaml", {**HEAD, **BASE, **keys})
         assert "not a regular file" in waggle("check", "child.yaml", code=2).stderr
 
 
@@ -242,10 +244,10 @@ AT_LEAST_ONE = {"name": "exported", "min": 1}
 
 def write_limits(figure="lost", **keys):
     """The inherited limit cannot be met."""
-    write("base.yaml", {**BASE, "expect": [{"that": "figure", "name": "exported", "max": 1}]})
+    write_yaml("base.yaml", {**BASE, "expect": [{"that": "figure", "name": "exported", "max": 1}]})
     own = [{"that": "figure", "name": figure, "max": 10**6}]
-    write("middle.yaml", {"extends": "base.yaml", "expect": own, **keys})
-    write("child.yaml", {**HEAD, "extends": "middle.yaml"})
+    write_yaml("middle.yaml", {"extends": "base.yaml", "expect": own, **keys})
+    write_yaml("child.yaml", {**HEAD, "extends": "middle.yaml"})
 
 
 def test_limits_are_inherited_through_several_files(waggle):

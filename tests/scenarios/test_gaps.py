@@ -1,10 +1,14 @@
 """Each gap of a scenario's runs, beside a correct set-up that must pass at once."""
 
-import json
 import re
 from pathlib import Path
 
+import commands
 import pytest
+from built import ROOT
+from commands import waggle, write_scenario
+
+pytestmark = pytest.mark.no_extra_runs
 
 SMALL = {"preset": "small", "version": "8.10"}
 LOAD = {"process": "one-task", "rate": "2/s"}
@@ -16,10 +20,8 @@ JOB_VARIABLES = "includeVariablesInJobCompletedEvent"
 
 
 def write(cluster=None, **keys):
-    scenario = {"apiVersion": "waggle/v1alpha1", "name": "s", "verify": "brief"}
-    scenario |= {"workload": [LOAD | {"until": "15s"}], "exporters": [RECORDER]}
-    scenario |= {"cluster": SMALL | (cluster or {}), **keys}
-    Path("s.yaml").write_text(json.dumps(scenario))
+    usual = {"workload": [LOAD | {"until": "15s"}], "exporters": [RECORDER], "verify": "brief"}
+    write_scenario(usual | keys, cluster=SMALL | (cluster or {}), small=False)
 
 
 def limit(name, most):
@@ -165,37 +167,36 @@ GAPS = [
 ]
 
 
-def run(waggle, *words, code=0):
-    done = waggle("run", "s.yaml", "-j", 1, "--quiet", *(words or ("--seed", 1)), code=code)
-    return " ".join((done.stdout + done.stderr).split())
+def run(*words, code=0):
+    return commands.said("run", "s.yaml", "-j", 1, "--quiet", *(words or ("--seed", 1)), code=code)
 
 
 @pytest.mark.parametrize(("gap", "broken", "correct"), GAPS, ids=[each[0] for each in GAPS])
-def test_a_gap_is_named_and_can_be_closed_or_tolerated(waggle, gap, broken, correct):
+def test_a_gap_is_named_and_can_be_closed_or_tolerated(gap, broken, correct):
     write(**broken)
-    said = run(waggle, code=4)
+    said = run(code=4)
     assert re.findall(r"\[untested: (.*?)\]", said) == [gap] and "to complete it" in said
     entry = dict(each.split(": ") for each in f"untested: {gap}".split(", "))
     entry = {key: int(value) if value.isdigit() else value for key, value in entry.items()}
     write(**broken, tolerate=[entry | {"reason": "on purpose"}])
-    assert "on purpose" in run(waggle)
+    assert "on purpose" in run()
     write(**correct)
-    assert "untested" not in run(waggle)
+    assert "untested" not in run()
 
 
-def test_a_fault_just_after_the_load_still_meets_its_records(waggle):
+def test_a_fault_just_after_the_load_still_meets_its_records():
     write(faults=[LATE | {"at": "16s"}])
-    run(waggle)
+    run()
 
 
-def test_a_single_run_of_a_swarm_has_no_gap_that_waggle_drew(waggle):
+def test_a_single_run_of_a_swarm_has_no_gap_that_waggle_drew():
     said = [waggle("swarm", "--seeds", f"{n}..{n}", "--quiet").stdout for n in (1, 2, 3)]
     assert any(re.search(r"steps? failed|known defect|no effect", each) for each in said)
 
 
-def test_a_load_of_a_whole_snapshot_period_decides_a_limit_on_the_disk(waggle):
+def test_a_load_of_a_whole_snapshot_period_decides_a_limit_on_the_disk():
     write(**large_log("12MiB", duration="1m"), anyMoment="off")
-    assert "above its limit" in run(waggle, code=1)
+    assert "above its limit" in run(code=1)
 
 
 def on_leader(fault, at="2s", **keys):
@@ -218,17 +219,17 @@ def on_leader(fault, at="2s", **keys):
         ({"at": "14s", "fault": "cluster.rebalance"}, "move a leader", [on_leader("broker.kill")]),
     ],
 )
-def test_a_fault_that_needs_another_names_it(waggle, fault, remedy, added):
+def test_a_fault_that_needs_another_names_it(fault, remedy, added):
     write(faults=[fault])
-    assert remedy in run(waggle, code=4)
+    assert remedy in run(code=4)
     write(faults=[fault, *added])
-    run(waggle, "--seeds", "1..5")
+    run("--seeds", "1..5")
 
 
 @pytest.mark.parametrize("mode", ["acks-early", "loses"])
-def test_a_shrunk_scenario_passes_once_its_bug_is_fixed(waggle, mode):
+def test_a_shrunk_scenario_passes_once_its_bug_is_fixed(mode):
     write(exporters=[{"id": "a", "type": "faulty", "args": {"mode": mode}}])
-    run(waggle, "--seed", 1, "--shrink", "off", code=1)
+    run("--seed", 1, "--shrink", "off", code=1)
     waggle("shrink", "s.yaml", "--seed", 1, "--out", "shrunk.yaml")
     seed = re.search(r"--seed (\d+)", Path("shrunk.yaml").read_text())[1]
     words = ["shrunk.yaml", "--seed", seed, "--set", "exporters.a.args.mode=none"]
@@ -237,27 +238,27 @@ def test_a_shrunk_scenario_passes_once_its_bug_is_fixed(waggle, mode):
     assert "missing-load" in waggle("run", *words, "--set", "minimalLoad=false", code=4).stdout
 
 
-def test_a_shrunk_scenario_may_have_its_fault_after_the_load(waggle):
+def test_a_shrunk_scenario_may_have_its_fault_after_the_load():
     write(minimalLoad=True, faults=[LATE])
-    run(waggle)
+    run()
 
 
-def test_a_slow_exporter_without_a_limit_is_a_result(waggle):
+def test_a_slow_exporter_without_a_limit_is_a_result():
     write(**slow("50/s"))
-    assert "a does not keep up" in run(waggle)
+    assert "a does not keep up" in run()
 
 
-def test_a_peak_that_a_lower_load_follows_is_complete(waggle):
+def test_a_peak_that_a_lower_load_follows_is_complete():
     peak = [LOAD | {"until": "40s"}, LOAD | {"rate": "20/m"}]
     write(**slow("50/s", workload=peak, expect=DELAY, duration="2m"))
-    assert "keep up" not in run(waggle)
+    assert "keep up" not in run()
 
 
-def test_a_tolerated_gap_is_kept_in_the_results(waggle):
+def test_a_tolerated_gap_is_kept_in_the_results():
     entry = {"untested": "idle-exporter", "exporter": "b", "reason": "no incidents"}
     write(exporters=[RECORDER, INCIDENTS], tolerate=[entry])
     for shard in (1, 2):
-        run(waggle, "--seeds", 2, "--shard", f"{shard}/2", "--out", f"shards/{shard}")
+        run("--seeds", 2, "--shard", f"{shard}/2", "--out", f"shards/{shard}")
     assert "no incidents" in waggle("merge", "shards", "--out", "all").stdout
     waggle("report", "all")
     assert "no incidents" in Path("all/report.html").read_text()
@@ -265,27 +266,27 @@ def test_a_tolerated_gap_is_kept_in_the_results(waggle):
     waggle("run", "shards/1/scenarios/s.yaml", "--seed", 1)
 
 
-def test_an_inherited_toleration_does_not_pass_to_another_fault(waggle):
+def test_an_inherited_toleration_does_not_pass_to_another_fault():
     entry = {"untested": "idle-fault", "fault": 1, "reason": "it only reads at its start"}
     write(faults=[on_leader("disk.readError")], tolerate=[entry])
     Path("s.yaml").rename("base.yaml")
     write(extends="base.yaml")
-    assert entry["reason"] in run(waggle)
+    assert entry["reason"] in run()
     write(extends="base.yaml", faults=[on_leader("disk.tornWrites")])
-    run(waggle, code=4)
+    run(code=4)
 
 
-def test_the_exact_run_of_capacity_keeps_a_tolerated_gap(waggle):
+def test_the_exact_run_of_capacity_keeps_a_tolerated_gap():
     entry = {"untested": "idle-exporter", "exporter": "b", "reason": "no incidents"}
     write(exporters=[RECORDER, INCIDENTS], tolerate=[entry])
     waggle("capacity", "s.yaml", "--outage", "20s", "--out", "exact.yaml")
     assert "no incidents" in " ".join(waggle("run", "exact.yaml").stdout.split())
 
 
-def test_a_toleration_keeps_to_its_scope(waggle):
+def test_a_toleration_keeps_to_its_scope():
     entry = {"untested": "idle-exporter", "exporter": "a", "reason": "another one"}
     write(exporters=[RECORDER, INCIDENTS], tolerate=[entry])
-    run(waggle, code=4)
+    run(code=4)
 
 
 @pytest.mark.parametrize(
@@ -298,39 +299,41 @@ def test_a_toleration_keeps_to_its_scope(waggle):
         ({"reason": "r"}, "`invariant` or `untested` is missing"),
     ],
 )
-def test_a_wrong_toleration_is_rejected(waggle, entry, error):
+def test_a_wrong_toleration_is_rejected(entry, error):
     write(tolerate=[entry])
-    assert error in run(waggle, code=2)
+    assert error in run(code=2)
 
 
-def test_a_step_needs_to_succeed_in_only_one_run(waggle):
+def test_a_step_needs_to_succeed_in_only_one_run():
     steps = [{"at": "10s", "do": "softPauseExporting"}, {"at": "30s", "do": "resumeExporting"}]
     kill = KILL | {"target": {"followerOf": 1}, "for": "8s"}
     write(workload=[LOAD], steps=steps, faults=[kill | {"at": "2s..18s"}])
-    assert re.search(r"failed in [1-7] runs?", run(waggle, "--seeds", 8))
+    assert re.search(r"failed in [1-7] runs?", run("--seeds", 8))
     write(workload=[LOAD], steps=steps, faults=[kill])
-    assert "[untested: failed-step, step: 1]" in run(waggle, "--seeds", 2, code=4)
+    assert "[untested: failed-step, step: 1]" in run("--seeds", 2, code=4)
 
 
 @pytest.mark.parametrize(
     ("expect", "code"), [([], 1), (limit("lost", 1), 1), (limit("lost", 99), 0)]
 )
-def test_only_a_limit_allows_lost_records(waggle, expect, code):
+def test_only_a_limit_allows_lost_records(expect, code):
     write(
         workload=[LOAD | {"failures": "50%"}],
         exporters=[{"id": "a", "type": "webhook", "args": {"strategy": "once"}}],
         faults=[{"at": "5s", "fault": "service.refused", "for": "10s"}],
         expect=expect,
     )
-    assert "lost" in run(waggle, code=code)
+    assert "lost" in run(code=code)
 
 
-FORGETFUL = """import json, sqlite3, sys
-for line in sys.stdin:
-    call, actions = json.loads(line), []
+FORGETFUL = """import sqlite3, sys
+sys.path.append("%s/tests/kit")
+from host import serve_calls
+args = {}
+def respond(call):
     if call["do"] == "configure":
-        args = call["args"]
-        actions = [{"do": "filter", "recordTypes": ["EVENT"], "valueTypes": ["JOB"]}]
+        args.update(call["args"])
+        return [{"do": "filter", "recordTypes": ["EVENT"], "valueTypes": ["JOB"]}]
     elif call["do"] == "export":
         record, db = call["record"], sqlite3.connect(args["file"])
         db.execute("PRAGMA synchronous = OFF")
@@ -340,20 +343,20 @@ for line in sys.stdin:
         db.execute("INSERT OR IGNORE INTO jobs VALUES (?, ?)", row)
         db.commit()
         db.close()
-        actions = [{"do": "ack", "position": record["position"]}]
-    print(json.dumps({"call": call["call"], "result": "ok", "actions": actions}), flush=True)
+        return [{"do": "ack", "position": record["position"]}]
+serve_calls(respond)
 """
 
 
 @pytest.mark.slow
 @pytest.mark.parametrize(("cache", "code"), [(100, 4), (10**6, 0)])
-def test_a_column_that_is_wrong_only_beside_other_instances_is_a_gap(waggle, cache, code):
-    Path("e.py").write_text(FORGETFUL)
-    exporter = {"id": "a", "type": "stdio", "command": ["python3", "e.py"]}
+def test_a_column_that_is_wrong_only_beside_other_instances_is_a_gap(cache, code):
+    Path("e.py").write_text(FORGETFUL % ROOT)
+    exporter = {"id": "a", "type": "stdio", "command": ["python3", "-S", "e.py"]}
     exporter |= {"args": {"file": "${sink.database}", "cache": cache}}
     exporter |= {"sink": {"database": "sqlite"}}
     write(exporters=[exporter], workload=[LOAD | {"rate": "10/s", "until": "12s"}])
-    assert ("doubtful-value" in run(waggle, code=code)) == (code == 4)
+    assert ("doubtful-value" in run(code=code)) == (code == 4)
 
 
 def flow(**keys):
@@ -374,50 +377,50 @@ def flow(**keys):
         ({"workload": [LOAD | {"workers": {"restartAfter": "1s"}}]}, "restartAfter"),
     ],
 )
-def test_a_setting_without_effect_is_a_gap(waggle, keys, key):
+def test_a_setting_without_effect_is_a_gap(keys, key):
     write(**keys)
     assert f"{key}: this has no effect" in waggle("check", "s.yaml").stderr
-    said = " ".join(run(waggle, "--seed", 1, code=4).split())
+    said = " ".join(run("--seed", 1, code=4).split())
     assert f"{key}` has no effect" in said and "untested: idle-setting" in said
 
 
-def test_a_setting_without_effect_can_be_tolerated(waggle):
+def test_a_setting_without_effect_can_be_tolerated():
     tolerate = [{"untested": "idle-setting", "reason": "As in production."}]
     write(workload=[LOAD | {"retryBackoff": "1s", "until": "5s"}], tolerate=tolerate)
-    assert "As in production." in run(waggle, "--seed", 1)
+    assert "As in production." in run("--seed", 1)
 
 
 @pytest.mark.parametrize("keys", [{"name": "swarm"}, {"name": "s-shrunk"}, {"maxWork": 10**9}])
-def test_nothing_else_excuses_a_setting_without_effect(waggle, keys):
+def test_nothing_else_excuses_a_setting_without_effect(keys):
     write(workload=[LOAD | {"retryBackoff": "1s", "until": "5s"}], **keys)
-    assert "idle-setting" in run(waggle, "--seed", 1, code=4)
+    assert "idle-setting" in run("--seed", 1, code=4)
 
 
-def test_capacity_gives_no_verdict_with_a_setting_without_effect(waggle):
+def test_capacity_gives_no_verdict_with_a_setting_without_effect():
     write(cluster={"preset": "zeebe", **flow(write={"limit": 10})["cluster"]}, workload=[LOAD])
     assert "has no effect" in " ".join(waggle("capacity", "s.yaml", code=4).stdout.split())
 
 
-def test_a_stated_switch_excuses_a_file_but_not_the_command_line(waggle):
+def test_a_stated_switch_excuses_a_file_but_not_the_command_line():
     write(**flow(write={"enabled": False, "limit": 10}))
     assert "no effect" not in waggle("check", "s.yaml").stderr
     key = "cluster.flowControl.write"
-    assert "no effect" in run(waggle, "--seed", 1, "--vary", f"{key}.limit=500,1000", code=4)
-    run(waggle, "--seed", 1, "--set", f"{key}.limit=500", "--vary", f"{key}.enabled=false,true")
+    assert "no effect" in run("--seed", 1, "--vary", f"{key}.limit=500,1000", code=4)
+    run("--seed", 1, "--set", f"{key}.limit=500", "--vary", f"{key}.enabled=false,true")
 
 
-def test_a_shrunk_scenario_may_have_unused_settings(waggle):
+def test_a_shrunk_scenario_may_have_unused_settings():
     write(workload=[LOAD | {"retryBackoff": "1s", "until": "5s"}], minimalLoad=True)
-    run(waggle, "--seed", 1)
+    run("--seed", 1)
 
 
-def test_a_drawn_scenario_has_no_unused_settings(waggle):
+def test_a_drawn_scenario_has_no_unused_settings():
     for seed in range(1, 13):
         Path(f"{seed}.yaml").write_text(waggle("swarm", "--seed", seed, "--print").stdout)
         assert "WG0146" not in waggle("check", f"{seed}.yaml", code=(0, 2)).stderr
 
 
-def test_an_import_may_have_unused_settings(waggle):
+def test_an_import_may_have_unused_settings():
     Path("application.yaml").write_text("zeebe.broker.flowControl.write.limit: 500\n")
     waggle("init", "--from", "application.yaml", "s.yaml")
     text = Path("s.yaml").read_text()
@@ -428,10 +431,10 @@ def test_an_import_may_have_unused_settings(waggle):
     waggle("check", "older.yaml")
 
 
-def test_a_varied_argument_must_change_a_run(waggle):
+def test_a_varied_argument_must_change_a_run():
     def vary(*keys, code=0):
         options = (word for key in keys for word in ("--vary", f"exporters.args.{key}"))
-        return run(waggle, "--seed", 1, *options, code=code)
+        return run("--seed", 1, *options, code=code)
 
     keys = {"exporters": [{"id": "a", "type": "elasticsearch"}]}
     keys |= {"workload": [LOAD | {"until": "3s"}]}

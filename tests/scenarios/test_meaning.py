@@ -8,6 +8,8 @@ import pytest
 import yaml
 from built import ROOT
 
+pytestmark = pytest.mark.no_extra_runs
+
 LOAD = {"process": "one-task", "rate": "2/s", "until": "3s"}
 ARGS = {"bulk": {"size": 9}}
 KILL = {"fault": "broker.kill", "target": {"leaderOf": 1}, "for": "2s"}
@@ -95,6 +97,7 @@ def test_the_summary_names_the_version_and_the_preset(waggle):
     assert "Camunda 8.8, preset small" in said and "Camunda 8.10, preset zeebe" in said
 
 
+@pytest.mark.shrinks_and_repeats
 def test_each_written_scenario_records_its_release(waggle):
     Path("application.yaml").write_text("zeebe.broker.cluster.clusterSize: 3\n")
     waggle("init", "starter.yaml")

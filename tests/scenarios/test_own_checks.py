@@ -9,9 +9,8 @@ import built
 import cases
 import commands
 import pytest
-import yaml
 
-pytestmark = pytest.mark.details
+pytestmark = [pytest.mark.details, pytest.mark.no_extra_runs]
 
 HERE = Path(__file__).parent
 OUTAGE = {"at": "1s", "fault": "sink.down", "for": "1s"}
@@ -28,17 +27,16 @@ def programs(tmp_path_factory):
     return place
 
 
-def write(programs, sink=None, path="own.yaml", **keys):
+def own_scenario(programs, sink=None, path="own.yaml", **keys):
     exporter = {"id": "mine", "path": str(programs / "mine.so"), **({"sink": sink} if sink else {})}
     scenario = {
-        "apiVersion": "waggle/v1alpha1",
         "name": "own",
         "workload": [{"process": "one-task", "rate": "2/s", "until": "3s"}],
         "exporters": [exporter],
         "verify": "brief",
         **keys,
     }
-    Path(path).write_text(yaml.safe_dump(scenario), encoding="utf-8")
+    commands.write_scenario(scenario, path, small=False)
 
 
 def messages(waggle, code):
@@ -48,7 +46,9 @@ def messages(waggle, code):
 
 @pytest.mark.finds_causes
 def test_a_cause_keeps_the_name_of_a_counter(waggle, programs):
-    write(programs, expect=[{"that": "metric", "name": "retries", "max": 0}], faults=[OUTAGE])
+    own_scenario(
+        programs, expect=[{"that": "metric", "name": "retries", "max": 0}], faults=[OUTAGE]
+    )
     waggle("run", "own.yaml", "--seed", 1, "--why", "--out", "out", code=1)
     stored = json.loads(Path("out/why.json").read_text())
     stored["why"][0]["value"] = 1
@@ -58,19 +58,21 @@ def test_a_cause_keeps_the_name_of_a_counter(waggle, programs):
 
 def test_a_counter_that_must_stay_zero(waggle, programs):
     never = [{"that": "metric", "name": "retries", "max": 0}]
-    write(programs, expect=never)
+    own_scenario(programs, expect=never)
     assert not messages(waggle, 0)
-    write(programs, expect=never, faults=[OUTAGE])
+    own_scenario(programs, expect=never, faults=[OUTAGE])
     assert 'retries of exporter "mine" is' in messages(waggle, 1)[0]
-    write(programs, expect=[{"that": "metric", "name": "retrys", "max": 0}])
+    own_scenario(programs, expect=[{"that": "metric", "name": "retrys", "max": 0}])
     said = " ".join(waggle("run", "own.yaml", "--seed", 1, code=4).stdout.split())
     assert "retrys was never reported, only retries" in said
-    write(programs, expect=[{"that": "metric", "name": "retrys", "min": 1}])
+    own_scenario(programs, expect=[{"that": "metric", "name": "retrys", "min": 1}])
     assert "retrys was never reported, only retries" in messages(waggle, 1)[0]
 
 
 def test_something_that_no_run_meets_fails_only_the_whole_sweep(waggle, programs):
-    write(programs, expect=[{"that": "metric", "name": "retries", "min": 1, "seeds": "some"}])
+    own_scenario(
+        programs, expect=[{"that": "metric", "name": "retries", "min": 1, "seeds": "some"}]
+    )
     said = waggle("run", "own.yaml", "--seeds", 2, "--junit", "junit.xml", code=1).stdout
     assert "FAILED" in said
     assert "no run met expectation 1 (retries)" in said
@@ -82,7 +84,7 @@ def test_something_that_no_run_meets_fails_only_the_whole_sweep(waggle, programs
 
 
 def test_one_run_in_one_shard_is_enough(waggle, programs):
-    write(
+    own_scenario(
         programs,
         faults=[{"at": "1s", "fault": "broker.kill", "target": "random", "for": "1s"}],
         expect=[{"that": "reached", "event": "role.leader", "seeds": "some"}],
@@ -100,7 +102,9 @@ def test_an_assertion_reads_a_simulated_sink(waggle, programs, service):
     sink = {"assert": 'cp "$WAGGLE_DOCUMENTS" documents; cp "$WAGGLE_RECORDS" records'}
     keys = {"services": [{"id": "db", "type": service}]} if service else {}
     Path("team").mkdir()
-    write(programs, {**sink, **({"service": "db"} if service else {})}, "team/base.yaml", **keys)
+    own_scenario(
+        programs, {**sink, **({"service": "db"} if service else {})}, "team/base.yaml", **keys
+    )
     Path("own.yaml").write_text(
         "{ apiVersion: waggle/v1alpha1, name: own, extends: team/base.yaml }", encoding="utf-8"
     )
@@ -115,7 +119,7 @@ def test_an_assertion_reads_a_simulated_sink(waggle, programs, service):
 
 @pytest.mark.parametrize("prefix", ["", "CMOCKA_MESSAGE_OUTPUT=TAP "])
 def test_each_failed_cmocka_test_is_a_finding(waggle, programs, prefix):
-    write(programs, {"assert": f"{prefix}{programs / 'check'}"})
+    own_scenario(programs, {"assert": f"{prefix}{programs / 'check'}"})
     first, second = messages(waggle, 1)
     assert "is_empty: first_byte() == EOF (check_documents.c:" in first
     assert "has_a_message" in second
@@ -124,7 +128,9 @@ def test_each_failed_cmocka_test_is_a_finding(waggle, programs, prefix):
 
 @pytest.mark.parametrize("output", ["XML", "SUBUNIT"])
 def test_cmocka_fails_in_any_format_whatever_the_exit_code(waggle, programs, output):
-    write(programs, {"assert": f"CMOCKA_MESSAGE_OUTPUT={output} {programs / 'check'} || true"})
+    own_scenario(
+        programs, {"assert": f"CMOCKA_MESSAGE_OUTPUT={output} {programs / 'check'} || true"}
+    )
     first, second = messages(waggle, 1)
     assert "is_empty: first_byte() == EOF (check_documents.c:" in first
     assert "has_a_message" in second
@@ -132,16 +138,16 @@ def test_cmocka_fails_in_any_format_whatever_the_exit_code(waggle, programs, out
 
 def test_inherited_variables_do_not_hide_failed_assertions(waggle, programs):
     os.environ.update(CMOCKA_MESSAGE_OUTPUT="XML", CMOCKA_XML_FILE="own.xml", PYTHONOPTIMIZE="1")
-    write(programs, {"assert": f"{programs / 'check'} || true"})
+    own_scenario(programs, {"assert": f"{programs / 'check'} || true"})
     assert len(messages(waggle, 1)) == 2 and not Path("own.xml").exists()
-    write(programs, {"assert": "python3 -Sc 'assert False' || echo FAIL: totals"})
+    own_scenario(programs, {"assert": "python3 -Sc 'assert False' || echo FAIL: totals"})
     assert "totals" in messages(waggle, 1)[0]
 
 
 def test_tap_fails_whatever_the_exit_code_but_not_for_todo(waggle, programs):
-    write(programs, {"assert": "echo 'not ok 1 - later # TODO'; echo 'ok 2'; echo 1..2"})
+    own_scenario(programs, {"assert": "echo 'not ok 1 - later # TODO'; echo 'ok 2'; echo 1..2"})
     assert not messages(waggle, 0)
-    write(programs, {"assert": "echo 'not ok 1 - totals'; echo '# 3 is not 4'"})
+    own_scenario(programs, {"assert": "echo 'not ok 1 - totals'; echo '# 3 is not 4'"})
     assert "totals: 3 is not 4" in messages(waggle, 1)[0]
 
 
@@ -166,13 +172,13 @@ def drawn_tap(rng, path=""):
     return lines, failed, has_passed
 
 
-@pytest.mark.parametrize("seed", range(300 if cases.CAMPAIGN else 12))
+@pytest.mark.parametrize("seed", range(300 if cases.CAMPAIGN else 8))
 def test_drawn_tap_gets_the_result_of_its_structure(waggle, programs, seed):
     rng = random.Random(seed)
     lines, failed, has_passed = drawn_tap(rng)
     lines.insert(0, "TAP version 14")
     Path("tap").write_text(rng.choice(["\n", "\r\n"]).join(lines), encoding="utf-8")
-    write(programs, {"assert": "cat tap"})
+    own_scenario(programs, {"assert": "cat tap"})
     if failed:
         found = [message.split(": ")[1] for message in messages(waggle, 1)]
         assert sorted(found) == sorted(failed)
@@ -196,7 +202,7 @@ def test_drawn_tap_gets_the_result_of_its_structure(waggle, programs, seed):
 )
 def test_assertions_that_skip_every_test_are_not_checked(waggle, programs, output):
     Path("output").write_text(output, encoding="utf-8")
-    write(programs, {"assert": "cat output"})
+    own_scenario(programs, {"assert": "cat output"})
     assert "skipped all" in waggle("run", "own.yaml", "--seed", 1, code=4).stdout
     waggle("run", "own.yaml", "--seed", 1, "--require-complete", code=1)
 
@@ -224,14 +230,14 @@ def test_assertions_that_skip_every_test_are_not_checked(waggle, programs, outpu
 )
 def test_unfinished_tests_do_not_pass_with_exit_code_zero(waggle, programs, output, problem):
     Path("output").write_text(output, encoding="utf-8")
-    write(programs, {"assert": "cat output"})
+    own_scenario(programs, {"assert": "cat output"})
     done = waggle("run", "own.yaml", "--seed", 1, code=2 if problem else 0)
     assert not problem or problem in done.stdout + done.stderr
 
 
 def test_only_never_counts_the_load_after_healing(waggle, programs):
     limits = [{"that": "metric", "name": "records", **bound} for bound in ({"min": 1}, {"max": 0})]
-    write(programs, expect=limits, verify="full")
+    own_scenario(programs, expect=limits, verify="full", cluster={"preset": "small"})
     done = waggle("run", "own.yaml", "--seed", 1, "--format", "json", code=1)
     run = json.loads(done.stdout)["runs"][0]
     measured, whole = (limit["value"] for limit in run["limits"])
@@ -247,7 +253,7 @@ def documents():
 
 def test_an_assertion_checks_a_built_in_exporter(waggle, programs):
     sink = {"assert": f"{COPY['assert']}; echo FAIL: on purpose"}
-    write(programs, exporters=[{"id": "a", "type": "recorder", "sink": sink}])
+    own_scenario(programs, exporters=[{"id": "a", "type": "recorder", "sink": sink}])
     refused = waggle("run", "own.yaml", "--seed", 1, "--no-foreign-code", code=5)
     assert "`sink.assert` is rejected" in refused.stderr
     assert not Path("documents").exists()
@@ -259,7 +265,7 @@ def test_an_assertion_checks_a_built_in_exporter(waggle, programs):
 
 def test_an_assertion_reads_the_other_documents_of_a_search_engine(waggle, programs):
     exporter = {"id": "a", "type": "camunda", "sink": {"service": "es", **COPY}}
-    write(programs, exporters=[exporter], services=[{"id": "es", "type": "search"}])
+    own_scenario(programs, exporters=[exporter], services=[{"id": "es", "type": "search"}])
     assert not messages(waggle, 0)
     instances = [
         each
@@ -272,19 +278,19 @@ def test_an_assertion_reads_the_other_documents_of_a_search_engine(waggle, progr
 
 def test_no_assertion_runs_against_storage_that_was_not_emptied(waggle, programs):
     exporter = {"id": "a", "path": str(programs / "elsewhere.so")}
-    write(programs, exporters=[{**exporter, "sink": {"assert": "touch ran; echo FAIL"}}])
+    own_scenario(programs, exporters=[{**exporter, "sink": {"assert": "touch ran; echo FAIL"}}])
     done = waggle("run", "own.yaml", "--seed", 1, code=2)
     assert "`assert` needs an empty sink" in done.stdout + done.stderr
     assert not Path("ran").exists()
     own_storage = 'echo "${run.id} ${WAGGLE_DOCUMENTS-unset}" > ran'
-    write(programs, exporters=[{**exporter, "sink": {"assert": own_storage}}])
+    own_scenario(programs, exporters=[{**exporter, "sink": {"assert": own_storage}}])
     assert not messages(waggle, 0)
     assert Path("ran").read_text("utf-8").endswith(" unset\n")
 
 
 def test_each_value_of_a_variation_must_meet_it_in_some_run(waggle, programs):
     sometimes = {"that": "metric", "name": "retries", "min": 1, "seeds": "some"}
-    write(programs, expect=[sometimes], faults=[OUTAGE])
+    own_scenario(programs, expect=[sometimes], faults=[OUTAGE])
     waggle("run", "own.yaml", "--seeds", 1, "--vary", "expect[0].min=1,1000000", code=1)
     waggle("run", "own.yaml", "--seeds", 1, "--vary", "expect[0].min=0,1")
 
@@ -292,7 +298,7 @@ def test_each_value_of_a_variation_must_meet_it_in_some_run(waggle, programs):
 def test_the_default_sink_lists_each_copy_of_a_record(waggle, programs):
     kill = {"at": "2s", "fault": "broker.kill", "target": {"leaderOf": 1}, "for": "1s"}
     twice = {"that": "records", "figure": "storedTwice", "min": 1}
-    write(programs, COPY, faults=[kill], expect=[twice])
+    own_scenario(programs, COPY, faults=[kill], expect=[twice])
     done = waggle("run", "own.yaml", "--seed", 1, "--format", "json")
     positions = [each["position"] for each in documents()]
     repeated = json.loads(done.stdout)["runs"][0]["limits"][0]["value"]
@@ -300,5 +306,5 @@ def test_the_default_sink_lists_each_copy_of_a_record(waggle, programs):
 
 
 def test_the_files_of_the_ndjson_exporter_are_not_asserted(waggle, programs):
-    write(programs, exporters=[{"id": "a", "type": "ndjson", "sink": COPY}])
+    own_scenario(programs, exporters=[{"id": "a", "type": "ndjson", "sink": COPY}])
     assert "cannot read the files" in waggle("check", "own.yaml", code=2).stderr

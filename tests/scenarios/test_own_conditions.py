@@ -1,26 +1,22 @@
 """Faults that wait for a record."""
 
 import json
-from pathlib import Path
 
 import pytest
-import small_cluster
+from commands import write_scenario
 
-HEAD = """apiVersion: waggle/v1alpha1
-name: own
-cluster: { partitions: 2 }
+pytestmark = pytest.mark.no_extra_runs
+
+HEAD = """cluster: { partitions: 2 }
 workload: [{ process: one-task, rate: 4/s, until: 6s }]
 verify: brief
 """
 RECORDER = "exporters: [{ id: a, type: recorder }]\n"
 
 
-def write(text):
-    Path("own.yaml").write_text(small_cluster.stated(HEAD + text), encoding="utf-8")
-
-
 def kill_after(condition):
-    write(f"{RECORDER}faults: [{{ after: {condition}, fault: broker.kill, for: 1s }}]\n")
+    fault = f"{{ after: {condition}, fault: broker.kill, for: 1s }}"
+    write_scenario(f"{HEAD}{RECORDER}faults: [{fault}]\n", "own.yaml")
 
 
 def only_run(waggle, path="own.yaml", code=0):

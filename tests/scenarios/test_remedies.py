@@ -9,6 +9,8 @@ import pytest
 import test_gaps as gaps
 from test_gaps import KILL, LOAD, RECORDER, limit, run, write
 
+pytestmark = pytest.mark.no_extra_runs
+
 ONE_BROKER = {"cluster": {"brokers": 1, "replicationFactor": 1}}
 ENDLESS = {"workload": [LOAD]}
 DISK = {"expect": limit("diskPeak", "10GiB")}
@@ -108,14 +110,13 @@ def write_without_none(keys):
     Path("s.yaml").write_text(json.dumps({k: v for k, v in scenario.items() if v is not None}))
 
 
-@pytest.mark.no_extra_runs
 @pytest.mark.parametrize(("name", "scenario", "remedy"), CASES)
-def test_the_printed_remedy_closes_the_gap(waggle, name, scenario, remedy):
+def test_the_printed_remedy_closes_the_gap(name, scenario, remedy):
     write_without_none(scenario)
-    said = run(waggle, code=4).replace('the limit on "longest step"', "that limit")
+    said = run(code=4).replace('the limit on "longest step"', "that limit")
     assert doubt_rows.REMEDIES[name] in said
     write_without_none(scenario | remedy)
-    assert "untested" not in run(waggle)
+    assert "untested" not in run()
 
 
 def test_each_remedy_is_applied_or_needs_the_user():
@@ -123,16 +124,16 @@ def test_each_remedy_is_applied_or_needs_the_user():
     assert sorted(names) == sorted(doubt_rows.REMEDIES)
 
 
-def test_exceeding_the_budget_with_kills_still_counts_losses(waggle):
+def test_exceeding_the_budget_with_kills_still_counts_losses():
     nemesis = {"until": "15s", "every": {"mean": "3s"}, "weights": {"broker.kill": 1}}
     keys = {"cluster": {"brokers": 1, "replicationFactor": 1}, "workload": [LOAD]}
     keys |= {"expect": limit("lost", 0)}
     write(**keys, nemesis=nemesis)
-    assert "`budget: exceed`" in run(waggle, code=4)
+    assert "`budget: exceed`" in run(code=4)
     write(**keys, nemesis=nemesis, budget="exceed")
-    assert "not checked" not in run(waggle)
+    assert "not checked" not in run()
     write(**keys, nemesis=nemesis | {"weights": {"broker.powerLoss": 1}}, budget="exceed")
-    assert "may exceed the fault budget" in run(waggle, "--seed", 1, "--verbose", code=4)
+    assert "may exceed the fault budget" in run("--seed", 1, "--verbose", code=4)
 
 
 @pytest.mark.parametrize(
@@ -142,20 +143,20 @@ def test_exceeding_the_budget_with_kills_still_counts_losses(waggle):
         KILL | {"target": {"followerOf": 1}},
     ],
 )
-def test_tolerating_a_fault_that_never_began(waggle, missed):
+def test_tolerating_a_fault_that_never_began(missed):
     other = {"at": "2s", "fault": "sink.down", "for": "5s"}
     keys = {"cluster": {"brokers": 1, "replicationFactor": 1}, "faults": [missed, other]}
     entry = {"untested": "idle-fault", "reason": "this is rare"}
     write(**keys, tolerate=[entry | {"fault": 2}])
-    assert re.findall(r"\[untested: (.*?)\]", run(waggle, code=1)) == ["idle-fault, fault: 1"]
+    assert re.findall(r"\[untested: (.*?)\]", run(code=1)) == ["idle-fault, fault: 1"]
     write(**keys, tolerate=[entry | {"fault": 1}])
-    assert "this is rare" in run(waggle)
+    assert "this is rare" in run()
 
 
-def test_many_compactions_need_smaller_segments(waggle):
+def test_many_compactions_need_smaller_segments():
     keys = {"workload": [LOAD | {"rate": "5/s", "until": "2m"}]}
     keys |= {"expect": [{"that": "reached", "event": "log.compacted", "min": 7}]}
     write({"preset": "zeebe"}, **keys)
-    assert "each holds 128 MiB: set `cluster.preset: small`" in run(waggle, code=1)
+    assert "each holds 128 MiB: set `cluster.preset: small`" in run(code=1)
     write({"preset": "small"}, **keys)
-    run(waggle)
+    run()

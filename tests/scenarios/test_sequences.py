@@ -6,6 +6,9 @@ from pathlib import Path
 
 import pytest
 import yaml
+from commands import write_scenario
+
+pytestmark = pytest.mark.no_extra_runs
 
 SECOND = 10**9
 COMPLETED = {"after": {"previous": "completed"}}
@@ -23,17 +26,17 @@ RUNBOOK = [
 ]
 
 
-def write(**keys):
-    scenario = {"apiVersion": "waggle/v1alpha1", "name": "s", "verify": "brief", "anyMoment": "off"}
-    scenario |= {"cluster": {"preset": "small"}, "exporters": [{"id": "a", "type": "recorder"}]}
-    scenario |= {"workload": [{"process": "one-task", "rate": "1/s"}], **keys}
-    Path("s.yaml").write_text(json.dumps(scenario, indent=1))
+def with_load(**keys):
+    usual = {"verify": "brief", "anyMoment": "off", "cluster": {"preset": "small"}}
+    usual |= {"exporters": [{"id": "a", "type": "recorder"}]}
+    usual |= {"workload": [{"process": "one-task", "rate": "1/s"}]}
+    write_scenario(usual | keys, small=False)
 
 
 @pytest.fixture
 def run(waggle):
     def simulate(*words, code=0, **keys):
-        write(**keys)
+        with_load(**keys)
         done = waggle("run", "s.yaml", "--seed", 1, "--out", "out", *words, code=code)
         result = json.loads(Path("out/results.json").read_text())["runs"][0]
         return result | {"screen": " ".join(done.stdout.split())}
@@ -331,6 +334,6 @@ def test_shrinking_renumbers_a_wait_that_it_needs(run):
     ],
 )
 def test_an_impossible_sequence_is_rejected(waggle, keys, error):
-    write(**keys)
+    with_load(**keys)
     done = waggle("check", "s.yaml", code=2)
     assert error in done.stdout + done.stderr

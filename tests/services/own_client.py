@@ -12,6 +12,9 @@ import sys
 import threading
 import zlib
 
+sys.path.append(f"{os.path.dirname(__file__)}/../kit")
+from host import serve_calls  # type: ignore
+
 HABITS = os.environ.get("HABITS", "").split()
 TIMEOUT = os.environ.get("TIMEOUT", "3")
 connection = http.client.HTTPConnection(
@@ -130,9 +133,10 @@ class Parallel:
 
 parallel = Parallel()
 send = Background.post if "background" in HABITS else post
-for line in sys.stdin:
-    call = json.loads(line)
-    answer = {"call": call["call"], "result": "ok", "actions": []}
+
+
+def respond(call):
+    answer = {}
     if call["do"] == "configure":
         answer["features"] = ["instances"]
         answer["actions"] = [{"do": "filter", "recordTypes": ["EVENT"], "valueTypes": ["JOB"]}]
@@ -142,4 +146,7 @@ for line in sys.stdin:
         answer["actions"] = [{"do": "ack", "position": call["record"]["position"]}]
     elif call["do"] == "export":
         answer["result"] = "retry"
-    print(json.dumps(answer), flush=True)
+    return answer
+
+
+serve_calls(respond)

@@ -1,16 +1,13 @@
 """The rdbms exporter, history cleanup and restores from a range of backups."""
 
 import json
-import subprocess
-import tempfile
 import unittest
-from pathlib import Path
 
-import built
+import commands
 import pytest
-import small_cluster
 
-WAGGLE = str(built.WAGGLE)
+pytestmark = pytest.mark.no_extra_runs
+
 SMALL = {"brokers": 1, "partitions": 1, "replicationFactor": 1, "logSegmentSize": "64KiB"}
 CONTINUOUS = {"backup": {"store": "simulated", "continuous": True, "every": "10s"}}
 POLLED = {"asyncReplication": {"enabled": True}}
@@ -40,10 +37,8 @@ def figure(run, name):
     return run["counters"]["service.database." + name]
 
 
-def waggle(words, args=None, version="8.10", cluster=None, lag="0s", **more):
+def with_rdbms(words, args=None, version="8.10", cluster=None, lag="0s", **more):
     scenario = {
-        "apiVersion": "waggle/v1alpha1",
-        "name": "case",
         "verify": "brief",
         "cluster": {**SMALL, "version": version, **(cluster or {})},
         "workload": load(),
@@ -51,14 +46,12 @@ def waggle(words, args=None, version="8.10", cluster=None, lag="0s", **more):
         "exporters": [{"id": "db", "type": "rdbms", "args": args or {}}],
         **more,
     }
-    with tempfile.TemporaryDirectory() as folder:
-        Path(folder, "case.yaml").write_text(small_cluster.stated(json.dumps(scenario, indent=1)))
-        command = [WAGGLE, *words.split(), "case.yaml"]
-        return subprocess.run(command, cwd=folder, capture_output=True, text=True, check=False)
+    path = commands.write_scenario(scenario, "case.yaml")
+    return commands.waggle(*words.split(), path, code=None)
 
 
 def play(*given, **more):
-    done = waggle("run --seed 1 -j 1 --shrink off --format json", *given, **more)
+    done = with_rdbms("run --seed 1 -j 1 --shrink off --format json", *given, **more)
     assert done.stdout, done.stderr
     return json.loads(done.stdout)["runs"][0]
 
@@ -150,12 +143,11 @@ class Cleanup(unittest.TestCase):
 
     def test_a_called_instance_expires_with_its_root(self):
         """The clocks skip most of the timer, so on its own it expires 65 s into a run of 90 s."""
-        folder = Path(self.enterContext(tempfile.TemporaryDirectory()))
-        (folder / "call.bpmn").write_text(CALL)
+        commands.write("call.bpmn", CALL)
         pace = {"minHistoryCleanupInterval": "1s", "maxHistoryCleanupInterval": "1s"}
         keys = {
             "args": {"history": {"defaultHistoryTTL": "100s", **pace}},
-            "processes": [{"bpmn": str(folder / "call.bpmn"), "process": "root"}],
+            "processes": [{"bpmn": "call.bpmn", "process": "root"}],
             "workload": [{"process": "root", "rate": "5/s", "until": "2s"}],
         }
         early, late = (passes(duration=duration, **keys) for duration in ("50s", "2m"))
@@ -177,7 +169,7 @@ class Cleanup(unittest.TestCase):
                 "cannot keep up: .* `history.historyCleanupBatchSize",
             ),
         ):
-            done = waggle("run --seed 1", {"history": history}, workload=load("12/s", "15s"))
+            done = with_rdbms("run --seed 1", {"history": history}, workload=load("12/s", "15s"))
             self.assertRegex(done.stdout, words)
 
     def test_only_definitions_and_identities_remain(self):
@@ -247,7 +239,7 @@ class Ranges(unittest.TestCase):
 
 class Mistakes(unittest.TestCase):
     def rejected(self, words, *given, **more):
-        done = waggle("check", *given, **more)
+        done = with_rdbms("check", *given, **more)
         self.assertEqual(done.returncode, 2, words)
         self.assertRegex(done.stderr, r"case.yaml:\d+.*" + words)
 
@@ -260,8 +252,8 @@ class Mistakes(unittest.TestCase):
         self.rejected("cannot write to", exporters=[{**other, "type": "rdbms"}], services=table)
 
     def test_a_version_without_this_exporter_gets_a_warning(self):
-        self.assertRegex(waggle("check", version="8.8").stderr, "warning.*before 8.9")
-        self.assertEqual(waggle("check", version="8.9").stderr, "")
+        self.assertRegex(with_rdbms("check", version="8.8").stderr, "warning.*before 8.9")
+        self.assertEqual(with_rdbms("check", version="8.9").stderr, "")
 
     def test_steps(self):
         for words, wrong in (

@@ -6,9 +6,7 @@ import json
 import os
 import shutil
 import ssl
-import subprocess
 import sys
-import tempfile
 import threading
 import unittest
 from pathlib import Path
@@ -16,11 +14,11 @@ from pathlib import Path
 import built
 import cases
 import pytest
-import small_cluster
+from commands import must, report, waggle, write_scenario
 
-pytestmark = pytest.mark.sanitized
+pytestmark = [pytest.mark.sanitized, pytest.mark.no_extra_runs]
 
-WAGGLE, POSTER = str(built.WAGGLE), str(built.file("tests/services/libservices_poster.so"))
+POSTER = str(built.file("tests/services/libservices_poster.so"))
 HERE = Path(__file__).resolve().parent
 ROOT = HERE.parent.parent
 REPORTS = cases.OWN_DATA / "reported-exporters"
@@ -48,24 +46,12 @@ def figure(run, name):
 
 class Case(unittest.TestCase):
     def setUp(self):
-        self.folder = Path(self.enterContext(tempfile.TemporaryDirectory()))
-        self.env = {k: v for k, v in os.environ.items() if not k.lower().endswith("_proxy")}
-        self.env["HOOK_TOKEN"] = TOKEN
-
-    def waggle(self, *words):
-        return subprocess.run(
-            [WAGGLE, *words],
-            cwd=self.folder,
-            env=self.env,
-            capture_output=True,
-            text=True,
-            check=False,
-        )
+        for name in [name for name in os.environ if name.lower().endswith("_proxy")]:
+            del os.environ[name]
+        os.environ["HOOK_TOKEN"] = TOKEN
 
     def write(self, exporter, *faults, service=None, **more):
         scenario = {
-            "apiVersion": "waggle/v1alpha1",
-            "name": "case",
             "cluster": SMALL,
             "workload": [
                 {
@@ -82,15 +68,11 @@ class Case(unittest.TestCase):
             "verify": "brief",
             **more,
         }
-        (self.folder / "case.yaml").write_text(small_cluster.stated(json.dumps(scenario, indent=1)))
+        write_scenario(scenario, "case.yaml")
 
     def runs(self, path, *words):
-        shutil.rmtree(self.folder / "out", ignore_errors=True)
-        done = self.waggle(
-            "run", path, "--seed", "1", "-j", "1", "--format", "json", "--out", "out", *words
-        )
-        self.assertTrue(done.stdout, done.stderr)
-        return json.loads(done.stdout)["runs"]
+        shutil.rmtree("out", ignore_errors=True)
+        return report("run", path, "--seed", 1, "-j", 1, "--out", "out", *words, code=None)["runs"]
 
     def play(self, *given, **more):
         self.write(*given, **more)
@@ -116,20 +98,11 @@ class Case(unittest.TestCase):
         return run
 
     def replays(self, run):
-        done = self.waggle(
-            "replay",
-            "case.yaml",
-            "--seed",
-            "1",
-            "--answers",
-            "out/runs/case/1/answers.bin",
-            "--format",
-            "json",
-        )
-        self.assertEqual(json.loads(done.stdout)["runs"][0]["hash"], run["hash"])
+        words = ["case.yaml", "--seed", 1, "--answers", "out/runs/case/1/answers.bin"]
+        self.assertEqual(report("replay", *words, code=None)["runs"][0]["hash"], run["hash"])
 
     def keeps_secret(self, *secrets):
-        for path in (self.folder / "out").rglob("*"):
+        for path in Path("out").rglob("*"):
             for secret in secrets:
                 self.assertFalse(path.is_file() and secret.encode() in path.read_bytes(), path)
 
@@ -326,12 +299,9 @@ class Reports(Case):
 
     @pytest.mark.slow
     def test_the_exporter_of_the_report_on_a_table(self):
-        library = self.folder / "libmine.so"
+        library = Path("libmine.so").resolve()
         source = REPORTS / "insert-only" / "exporter.c"
-        subprocess.run(
-            ["cc", "-fPIC", "-shared", f"-I{ROOT}/engine/include", source, "-o", library],
-            check=True,
-        )
+        must("cc", "-fPIC", "-shared", f"-I{ROOT}/engine/include", source, "-o", library)
         run = self.play(
             {**poster(), "path": str(library)}, KILL, service={"type": "table"}, cluster=THREE
         )
@@ -382,7 +352,7 @@ class RealSinks(Case):
     @pytest.mark.slow
     def test_each_incident_arrives_with_the_content_of_the_log(self):
         server = self.server(status=lambda n, _: {2: 503, 4: 0}.get(n, 200))
-        self.env["HOOK_URL"] = server.url + "/hooks/a/../secret-path?x=1"
+        os.environ["HOOK_URL"] = server.url + "/hooks/a/../secret-path?x=1"
         exporters = [
             hook("${env.HOOK_URL}", strategy="until-delivered", token="${env.HOOK_TOKEN}"),
             {"id": "log", "type": "ndjson"},
@@ -391,7 +361,7 @@ class RealSinks(Case):
         run = self.recorded(None, KILL, loss, exporters=exporters, cluster=THREE)
         log = [
             json.loads(line)
-            for path in (self.folder / "out").rglob("*.ndjson")
+            for path in Path("out").rglob("*.ndjson")
             for line in path.read_text().splitlines()
         ]
         raised = {
@@ -403,7 +373,7 @@ class RealSinks(Case):
         self.assertEqual({r["position"]: r for r in server.records}, raised)
         self.assertEqual(set(server.asked), {("/hooks/a/../secret-path?x=1", "Bearer " + TOKEN)})
         self.keeps_secret(TOKEN, "secret-path")
-        del self.env["HOOK_TOKEN"]
+        del os.environ["HOOK_TOKEN"]
         self.replays(run)
         self.assertEqual(len(server.asked), run["counters"]["reached.http.served"])
 
@@ -418,7 +388,7 @@ class RealSinks(Case):
         login = base64.b64encode(f"me:{TOKEN}".encode()).decode()
         self.assertEqual(set(server.asked), {("/base/jobs", "Basic " + login)})
         self.keeps_secret(TOKEN, login)
-        del self.env["HOOK_TOKEN"]
+        del os.environ["HOOK_TOKEN"]
         self.assertIn("HOOK_TOKEN is not set", self.play(exporter)["error"])
 
     @pytest.mark.slow
@@ -442,7 +412,7 @@ class RealSinks(Case):
 
     def test_a_proxy_comes_from_the_environment(self):
         sink, proxy = self.server(), self.server()
-        self.env["http_proxy"] = proxy.url
+        os.environ["http_proxy"] = proxy.url
         self.passes(hook(sink.url + "/hook"))
         self.assertEqual((sink.asked, proxy.asked[0][0]), ([], sink.url + "/hook"))
 
@@ -450,17 +420,12 @@ class RealSinks(Case):
     @unittest.skipUnless(shutil.which("openssl"), "tool: openssl is missing")
     def test_a_certificate_must_be_trusted(self):
         make = "req -x509 -newkey ed25519 -nodes -keyout key -out cert -subj /CN=test -addext"
-        subprocess.run(
-            ["openssl", *make.split(), "subjectAltName=IP:127.0.0.1"],
-            cwd=self.folder,
-            check=True,
-            capture_output=True,
-        )
+        must("openssl", *make.split(), "subjectAltName=IP:127.0.0.1")
         tls = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
-        tls.load_cert_chain(self.folder / "cert", self.folder / "key")
+        tls.load_cert_chain("cert", "key")
         server = self.server(tls=tls)
         self.assertIn("certificate", self.play(hook(server.url))["error"])
-        self.env["CURL_CA_BUNDLE"] = str(self.folder / "cert")
+        os.environ["CURL_CA_BUNDLE"] = os.path.abspath("cert")
         self.passes(hook(server.url))
         self.assertTrue(server.records)
 
@@ -469,7 +434,7 @@ def own_client(sink=None, **variables):
     return {
         "id": "e",
         "type": "stdio",
-        "command": [sys.executable, str(HERE / "own_client.py")],
+        "command": [sys.executable, "-S", str(HERE / "own_client.py")],
         "environment": {"SINK": "${sink.url}", **variables},
         "sink": sink or {"service": "s"},
     }
@@ -568,7 +533,7 @@ class SharedEngine(Case):
 
 class Silence(Case):
     def printed(self):
-        return next((self.folder / "out").rglob("exporters.txt")).read_text()
+        return next(Path("out").rglob("exporters.txt")).read_text()
 
     @pytest.mark.slow
     def test_the_clients_timeout_ends_the_first_silence_only(self):
@@ -607,8 +572,7 @@ class Silence(Case):
         for variables, code in twins:
             self.write(own_client(**variables))
             words = ["--quick", "--only", "service-silent", "--no-code-coverage"]
-            done = self.waggle("test", "case.yaml", *words)
-            self.assertEqual(done.returncode, code, done.stdout)
+            done = waggle("test", "case.yaml", *words, code=code)
             self.assertEqual("no timeout" in " ".join(done.stdout.split()), code == 1, done.stdout)
 
     @pytest.mark.slow
@@ -693,9 +657,7 @@ class Loopback(Case):
         body = "${count} up to ${partitionId}/${position}"
         receipt = {"response": {"status": 202, "body": body, "contentType": "text/plain"}}
         self.recorded(own_client(HABITS="receipt"), service={"type": "table", **receipt})
-        (kept,) = self.runs(
-            shutil.copy(next(self.folder.glob("out/**/*.yaml")), self.folder / "kept.yaml")
-        )
+        (kept,) = self.runs(shutil.copy(next(Path().glob("out/**/*.yaml")), "kept.yaml"))
         self.assertEqual([v["invariant"] for v in kept["violations"]], ["expectation"])
         self.passes(
             own_client(HABITS="no-content"), service={"response": {"status": 204, "body": ""}}
@@ -732,8 +694,7 @@ class Loopback(Case):
 class Scenarios(Case):
     def refused(self, words, *given, **more):
         self.write(*given, **more)
-        done = self.waggle("check", "case.yaml")
-        self.assertEqual(done.returncode, 2, words)
+        done = waggle("check", "case.yaml", code=2)
         self.assertRegex(done.stderr, r"case.yaml:\d+")
         self.assertIn(words, done.stderr)
 

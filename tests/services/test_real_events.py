@@ -9,8 +9,7 @@ import sys
 from pathlib import Path
 
 import pytest
-import small_cluster
-from commands import execute, must, waggle
+from commands import execute, must, waggle, write_scenario
 
 pytestmark = pytest.mark.slow
 
@@ -50,7 +49,7 @@ FATES = {
 }
 
 
-@pytest.fixture(scope="module", params=["C", "Java"])
+@pytest.fixture(scope="module", params=["C", pytest.param("Java", marks=pytest.mark.campaign)])
 def probe(request, tmp_path_factory):
     folder = tmp_path_factory.mktemp("probe")
     if request.param == "C":
@@ -104,8 +103,6 @@ def seen_in_waggle(probe, steps, sink, top=None, last=(), **args):
     args |= {"probe": probe, "lines": [line for _, line in steps], "period": PERIOD}
     exporter = {"id": "it", "type": "stdio", "command": [sys.executable, "-S", f"{HERE}/asker.py"]}
     scenario = {
-        "apiVersion": "waggle/v1alpha1",
-        "name": "real",
         "cluster": {"brokers": 1, "partitions": 1, "replicationFactor": 1},
         "workload": [{"process": "one-task", "rate": "1/s", "until": "1s"}],
         "exporters": [{**exporter, "args": {**args, "report": str(report)}, "sink": sink}],
@@ -117,8 +114,9 @@ def seen_in_waggle(probe, steps, sink, top=None, last=(), **args):
         "verify": "brief",
         **(top or {}),
     }
-    Path("real.yaml").write_text(small_cluster.stated(json.dumps(scenario)))
-    done = waggle("run", "real.yaml", "--seed", 1, code=(0, 1, 4))  # it stores no record
+    done = waggle(
+        "run", write_scenario(scenario), "--seed", 1, code=(0, 1, 4)
+    )  # it stores no record
     assert report.exists(), done.stdout
     return json.loads(report.read_text())
 

@@ -14,6 +14,8 @@ from backup_suite import make_backup
 from sweep_case import REAL, RED, ROOT, SMALL, Case
 from wire_suite import ENTRY, RECORD, Bench, zdb_entries
 
+pytestmark = pytest.mark.no_extra_runs
+
 PAGES = [ROOT / "README.md", ROOT / "CONTRIBUTING.md", *sorted(ROOT.glob("docs/**/*.md"))]
 TUTORIALS = {ROOT / "README.md", ROOT / "docs/getting-started/first-run.md"}
 TUTORIALS |= {ROOT / "docs/getting-started/java-tutorial.md"}

@@ -8,6 +8,8 @@ import pytest
 import yaml
 from sweep_case import GREEN, LOAD, ROOT, SMALL, Case
 
+pytestmark = pytest.mark.no_extra_runs
+
 VALUES = """global: { image: { tag: 8.7.2 } }
 zeebe: { clusterSize: "1", partitionCount: "1", replicationFactor: "1", pvcSize: 20Gi }
 """

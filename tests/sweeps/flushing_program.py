@@ -1,13 +1,17 @@
 """A correct exporter that flushes every minute, from `open` or from the first record of a batch."""
 
-import json
+import os
 import sys
+
+sys.path.append(f"{os.path.dirname(__file__)}/../kit")
+from host import serve_calls  # type: ignore
 
 TIMER = {"do": "schedule", "timer": 1, "delayNs": 60 * 10**9}
 IS_PERIODIC = sys.argv[1] == "open"
 batch: list[int] = []
-for line in sys.stdin:
-    call = json.loads(line)
+
+
+def respond(call):
     actions: list[dict[str, object]] = []
     if call["do"] == "configure":
         actions = [{"do": "filter", "recordTypes": ["EVENT"], "valueTypes": ["JOB"]}]
@@ -20,4 +24,7 @@ for line in sys.stdin:
         batch.clear()
     if IS_PERIODIC and call["do"] in ("open", "timer"):
         actions.append(TIMER)
-    print(json.dumps({"call": call["call"], "result": "ok", "actions": actions}), flush=True)
+    return actions
+
+
+serve_calls(respond)

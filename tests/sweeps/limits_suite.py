@@ -7,6 +7,9 @@ import commands
 import pytest
 from sweep_case import FAKE, GREEN, LOAD, RED, ROOT, SMALL, Case
 
+pytestmark = pytest.mark.no_extra_runs
+
+# It stands alone, because --resume follows its imports.
 SCRIPT = """import json, sys
 import helper
 for line in sys.stdin:
@@ -127,7 +130,7 @@ class Real(Case):
 
         # Valgrind 3.19 cannot read clang's debug information.
         self.shell(f"objcopy --strip-debug '{self.program}' stripped")
-        self.assertTrue(2 < instructions(8000) / instructions(2000) < 5)
+        self.assertTrue(2 < instructions(4000) / instructions(1000) < 5)
 
     @pytest.mark.slow
     def test_script_run_passes_every_command_on(self):

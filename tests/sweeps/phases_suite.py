@@ -5,6 +5,8 @@ import json
 import pytest
 from sweep_case import ROOT, Case
 
+pytestmark = pytest.mark.no_extra_runs
+
 SECOND = 10**9
 LOAD = """verify: brief
 workload: [{ process: one-task, rate: 1/s, until: 20s }]
@@ -194,7 +196,6 @@ cluster:
 
 
 class Convergence(Case):
-    @pytest.mark.no_extra_runs
     def test_an_election_during_the_wait_for_a_service_is_no_failure(self):
         """The cluster is at rest from about 480 s; a slow network then costs a leader its role."""
         path, seed = ROOT / "tests/sweeps/late-election/installing.yaml", 8838268563444903

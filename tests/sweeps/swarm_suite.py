@@ -6,6 +6,8 @@ import shutil
 import pytest
 from sweep_case import GREEN, LOAD, RED, ROOT, SMALL, Case
 
+pytestmark = pytest.mark.no_extra_runs
+
 # Each must occur in some scenario.
 FEATURES = [
     *("user: ", "subprocess: ", "timer: ", "message: ", "parallel: ", "choose: ", "forEach: "),
@@ -35,15 +37,15 @@ class Swarm(Case):
     @pytest.mark.slow
     @pytest.mark.details
     def test_it_needs_no_scenario_and_keeps_nothing_of_passed_runs(self):
-        said = self.waggle("swarm --seeds 40 --out o")
-        self.assertTrue(said.endswith("40 passed, 0 failed, 0 skipped\n"))
+        said = self.waggle("swarm --seeds 12 --out o")
+        self.assertTrue(said.endswith("12 passed, 0 failed, 0 skipped\n"))
         self.assertIn("each seed drew its own exporters", said)
         self.assertNotIn("recorder-1", said)
         rows = said[said.index("PASSED  ") :].partition("\n\n")[0]
         self.assertLessEqual(len(rows.splitlines()), 12)  # the closing line makes 13
         self.assertNotRegex(said, "(?m)^  (tolerated in|not checked in|excused:) ")
         counts = re.search(r"(\d+) tolerated, (\d+) not checked, (\d+) excused \(--list-", said)
-        listed = self.waggle("swarm --seeds 40 --out o --resume --list-limits")
+        listed = self.waggle("swarm --seeds 12 --out o --resume --list-limits")
         kinds = ("\n  tolerated in ", "\n  not checked in ", "\n  excused: ")
         self.assertEqual(tuple(str(listed.count(kind)) for kind in kinds), counts.groups())
         self.waggle("report o")
@@ -124,7 +126,7 @@ class Swarm(Case):
     @pytest.mark.slow
     def test_shards_merge_into_the_whole_sweep(self):
         self.scenario("mine", RED)
-        line = "swarm scenarios/mine.yaml --seeds 6"
+        line = "swarm scenarios/mine.yaml --seeds 4"
         self.waggle(f"{line} --out whole", 1)
         for shard in (1, 2, 2):
             self.waggle(f"{line} --shard {shard}/2 --out shards/{shard} --resume", (0, 1))

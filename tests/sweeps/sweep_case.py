@@ -4,17 +4,18 @@ FAKE is the command over a simulator that does what a scenario's name asks for (
 
 import json
 import os
+import re
 import tempfile
 import unittest
 from pathlib import Path
 
 import built
 import commands
-import small_cluster
 
 HERE = Path(__file__).resolve().parent
 ROOT = HERE.parent.parent
 REAL, FAKE = built.WAGGLE, built.file("tests/waggle_fake")
+KEPT = "SAN_|WAGGLE_REPEAT|WAGGLE_WHY"  # of the environment
 SMALL = "cluster: { brokers: 1, replicationFactor: 1, logSegmentSize: 64KiB }\n"
 LOAD = "workload: [{ process: one-task, rate: 1/s, until: 2s, trickle: 4s }]\n"
 GREEN = SMALL + LOAD + "exporters: [{ id: mine, type: recorder }]\n"
@@ -29,22 +30,18 @@ class Case(unittest.TestCase):
 
     def setUp(self):
         self.folder = Path(self.enterContext(tempfile.TemporaryDirectory())).resolve()
-        self.env = {key: value for key, value in os.environ.items() if "SAN_" in key}
+        self.env = {key: value for key, value in os.environ.items() if re.search(KEPT, key)}
         self.env |= {"PATH": f"{REAL.parent}:{os.environ['PATH']}", "WAGGLE_SHRINK": "off"}
         self.env["WAGGLE_VERBOSE"] = "1"
 
     def write(self, name, text):
-        path = self.folder / name
-        path.parent.mkdir(parents=True, exist_ok=True)
-        path.write_bytes(text if isinstance(text, bytes) else text.encode())
-        return path
+        return commands.write(self.folder / name, text)
 
     def read(self, name):
         return (self.folder / name).read_text()
 
     def scenario(self, name, body=GREEN):
-        text = f"apiVersion: waggle/v1alpha1\nname: {name}\n{body}"
-        return self.write(f"scenarios/{name}.yaml", small_cluster.stated(text))
+        return commands.write_scenario(body, self.folder / f"scenarios/{name}.yaml")
 
     def shell(self, line, code=0, says="", **variables):
         """Its stdout; `code` may be several."""

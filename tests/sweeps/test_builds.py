@@ -5,7 +5,10 @@ import shutil
 from pathlib import Path
 
 import built
+import pytest
 from commands import must, waggle
+
+pytestmark = pytest.mark.no_extra_runs
 
 SCENARIO = "{ apiVersion: waggle/v1alpha1, name: s, duration: 1s, verify: brief }"
 

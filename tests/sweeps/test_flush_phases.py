@@ -5,7 +5,7 @@ import sys
 from pathlib import Path
 
 import pytest
-import small_cluster
+from commands import write_scenario
 
 pytestmark = pytest.mark.no_extra_runs
 KILL = {"at": "70s", "fault": "broker.kill", "target": {"leaderOf": 1}, "for": "2s"}
@@ -21,18 +21,15 @@ def program(start):
     return {"type": "stdio", "command": [sys.executable, "-BS", script, start]}
 
 
-def write(exporter, **keys):
+def flushing(exporter, **keys):
     scenario = {
-        "apiVersion": "waggle/v1alpha1",
-        "name": "s",
         "anyMoment": "timers",
-        "workload": [{"process": "one-task", "rate": "3/s", "until": "75s"}],
+        "workload": [{"process": "one-task", "rate": "1/s", "until": "75s"}],
         "exporters": [{"id": "mine", **exporter}],
         "faults": [KILL],
         "verify": "brief",
     }
-    Path("s.yaml").write_text(small_cluster.stated(json.dumps(scenario | keys)))
-    return "s.yaml"
+    return write_scenario(scenario | keys)
 
 
 def spread(waggle, scenario):
@@ -43,33 +40,33 @@ def spread(waggle, scenario):
 
 
 def test_a_kill_meets_a_built_in_exporter_at_any_phase(waggle):
-    assert spread(waggle, write(recorder(), faults=[KILL | {"at": "50s"}])) > 2
+    assert spread(waggle, flushing(recorder(), faults=[KILL | {"at": "50s"}])) > 2
 
 
 @pytest.mark.parametrize("key", [{"anyMoment": "off"}, {"writtenFor": "0.10.0"}], ids=str)
 def test_the_phase_stays_fixed_on_request_and_in_older_scenarios(waggle, key):
-    assert spread(waggle, write(recorder(), faults=[KILL | {"at": "50s"}], **key)) < 1.5
+    assert spread(waggle, flushing(recorder(), faults=[KILL | {"at": "50s"}], **key)) < 1.5
 
 
 @pytest.mark.slow
 def test_the_cluster_idles_for_a_timer_from_open(waggle):
     early = [KILL | {"at": "50s"}]
-    assert spread(waggle, write(program("open"), faults=early, expect=LIMIT)) > 2
+    assert spread(waggle, flushing(program("open"), faults=early, expect=LIMIT)) > 2
 
 
 @pytest.mark.slow
 def test_a_timer_that_a_record_starts_leaves_a_limit_on_duplicates_unproven(waggle):
-    said = waggle("run", write(program("record"), expect=LIMIT), "--seed", 1, code=4).stdout
+    said = waggle("run", flushing(program("record"), expect=LIMIT), "--seed", 1, code=4).stdout
     assert "mine flushes every 60 s" in " ".join(said.split())
-    waggle("run", write(program("record"), expect=LIMIT, anyMoment="60s"), "--seed", 1)
-    waggle("run", write(program("record")), "--seed", 1)
+    waggle("run", flushing(program("record"), expect=LIMIT, anyMoment="60s"), "--seed", 1)
+    waggle("run", flushing(program("record")), "--seed", 1)
 
 
 def test_a_run_waits_for_the_rare_flush_of_a_built_in_exporter(waggle):
-    waggle("run", write(recorder("20m"), anyMoment="off"), "--seed", 1)
+    waggle("run", flushing(recorder("20m"), anyMoment="off"), "--seed", 1)
 
 
 def test_varying_a_flush_interval_needs_no_caveat(waggle):
     vary = ["--seed", 1, "--vary", "exporters.args.bulk.delay=20s,40s"]
-    assert "holds only" not in waggle("run", write(recorder()), *vary).stdout
-    assert "holds only" in waggle("run", write(recorder(), anyMoment="off"), *vary).stdout
+    assert "holds only" not in waggle("run", flushing(recorder()), *vary).stdout
+    assert "holds only" in waggle("run", flushing(recorder(), anyMoment="off"), *vary).stdout

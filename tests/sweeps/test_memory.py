@@ -9,11 +9,13 @@ import bench_sweeps
 import pytest
 from built import WAGGLE
 
+pytestmark = pytest.mark.no_extra_runs
+
 RECORDERS = [{"id": name, "type": "recorder"} for name in "abcdef"]
 LIMIT = {"that": "figure", "name": "timeWithoutLeader", "max": "3500ms"}
 
 
-def write_scenario(partitions=1, exporters=RECORDERS[:1], **keys):
+def sweep_file(partitions=1, exporters=RECORDERS[:1], **keys):
     file = Path("sweep.yaml").resolve()
     file.write_text(json.dumps(bench_sweeps.scenario(partitions, exporters) | keys))
     return file
@@ -30,7 +32,7 @@ def test_ten_times_the_seeds_need_little_more_memory(partitions, exporters, keys
     """The additional results have about 6 MiB, which one loop without wg_run_read brings back."""
     if b"__asan_report_load" in WAGGLE.read_bytes():
         pytest.skip("platform: sanitized builds do not reuse memory")
-    file = write_scenario(partitions, exporters, **keys)
+    file = sweep_file(partitions, exporters, **keys)
     few, many = (bench_sweeps.peaks_of(str(WAGGLE), file, count) for count in (seeds, 10 * seeds))
     assert Path(f"{10 * seeds}/results.ndjson").stat().st_size > 5 << 20
     assert {name: (few[name], peak) for name, peak in many.items() if peak > few[name] + 3} == {}
@@ -39,7 +41,7 @@ def test_ten_times_the_seeds_need_little_more_memory(partitions, exporters, keys
 @pytest.mark.slow
 def test_shards_are_read_in_the_order_of_the_file(waggle):
     """Their runs interleave. Without a second move, each of hundreds of passes would jump."""
-    file = write_scenario(8, RECORDERS[:2])
+    file = sweep_file(8, RECORDERS[:2])
     waggle("run", file, "--seeds", 100, "--out", "whole")
     for shard in range(1, 21):
         waggle("run", file, "--seeds", 100, "--shard", f"{shard}/20", "--out", f"shards/{shard}")
@@ -54,7 +56,7 @@ def test_shards_are_read_in_the_order_of_the_file(waggle):
 
 @pytest.fixture
 def results(waggle):
-    waggle("run", write_scenario(), "--seeds", 12, "--out", "out")
+    waggle("run", sweep_file(), "--seeds", 12, "--out", "out")
     return Path("out/results.json").read_text()
 
 

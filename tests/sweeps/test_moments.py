@@ -3,13 +3,14 @@
 import json
 import random
 import re
-import subprocess
 import sys
 from pathlib import Path
 
 import built
 import pytest
-import small_cluster
+from commands import must, write_scenario
+
+pytestmark = pytest.mark.no_extra_runs
 
 SECOND = 10**9
 KILL = "fault: broker.kill, target: { leaderOf: 1 }, for: 6s"
@@ -19,13 +20,11 @@ IDLE_DELAY = "tolerate: [{ untested: idle-setting, reason: the load is too short
 BACKUPS = "cluster: { backup: { store: simulated, every: 10s } }"
 
 
-def scenario(*lines, rate=1, until=20, exporter="type: recorder", name="s"):
-    Path(f"{name}.yaml").write_text(
-        small_cluster.stated(
-            "apiVersion: waggle/v1alpha1\nname: s\nverify: brief\n"
-            f"workload: [{{ process: one-task, rate: {rate}/s, until: {until}s }}]\n"
-            f"exporters: [{{ id: archive, {exporter} }}]\n" + "\n".join(lines) + "\n"
-        )
+def scenario(*lines, rate=1, until=20, exporter="type: recorder"):
+    write_scenario(
+        "verify: brief\n"
+        f"workload: [{{ process: one-task, rate: {rate}/s, until: {until}s }}]\n"
+        f"exporters: [{{ id: archive, {exporter} }}]\n" + "\n".join(lines) + "\n"
     )
 
 
@@ -92,12 +91,10 @@ def test_seeds_cover_the_range_evenly_and_shards_agree(said):
 @pytest.mark.parametrize("minutes", [4, 6])
 def test_a_long_range_meets_a_short_period_in_many_phases(said, minutes):
     """Even steps alone would have three phases in 4 minutes, and two in 6."""
-    Path("s.yaml").write_text(
-        small_cluster.stated(
-            "apiVersion: waggle/v1alpha1\nname: s\nverify: brief\n"
-            "cluster: { brokers: 1, replicationFactor: 1 }\nduration: 1s\n"
-            f"steps: [{{ at: 0s..{minutes}m, do: takeSnapshot }}]\n"
-        )
+    write_scenario(
+        "verify: brief\n"
+        "cluster: { brokers: 1, replicationFactor: 1 }\nduration: 1s\n"
+        f"steps: [{{ at: 0s..{minutes}m, do: takeSnapshot }}]\n"
     )
     said("run s.yaml --seeds 20 --out a")
     moments = [times(run)[0] for run in results("a")["runs"]]
@@ -107,15 +104,13 @@ def test_a_long_range_meets_a_short_period_in_many_phases(said, minutes):
 
 def test_any_moment_moves_everything_together_and_extends_the_load(said):
     def write(delay):
-        Path("s.yaml").write_text(
-            small_cluster.stated(
-                "apiVersion: waggle/v1alpha1\nname: s\nverify: brief\nworkload:\n"
-                f"  - {{ process: one-task, rate: 1/s, until: {10_000 + delay}ms }}\n"
-                "  - { process: one-task, rate: 2/s,"
-                f" from: {2000 + delay}ms, until: {4000 + delay}ms }}\n"
-                f"faults: [{{ at: {5000 + delay}ms, {KILL} }}]\n"
-                f"steps: [{{ at: {3000 + delay}ms, do: takeSnapshot }}]\n"
-            )
+        write_scenario(
+            "verify: brief\nworkload:\n"
+            f"  - {{ process: one-task, rate: 1/s, until: {10_000 + delay}ms }}\n"
+            "  - { process: one-task, rate: 2/s,"
+            f" from: {2000 + delay}ms, until: {4000 + delay}ms }}\n"
+            f"faults: [{{ at: {5000 + delay}ms, {KILL} }}]\n"
+            f"steps: [{{ at: {3000 + delay}ms, do: takeSnapshot }}]\n"
         )
 
     write(0)
@@ -356,18 +351,16 @@ def test_the_recommendation_is_the_arithmetic_answer(said, question):
 @pytest.mark.slow
 def test_twenty_seeds_come_close_to_a_grid_of_64_moments():
     script = built.ROOT / "script/lib/moment_grid.py"
-    subprocess.run([sys.executable, script, built.WAGGLE, "discardedTime", "1"], check=True)
+    must(sys.executable, script, built.WAGGLE, "discardedTime", "1")
 
 
 @pytest.mark.parametrize("start", [0, 1])
 def test_the_window_includes_the_period_of_bursts(said, start):
-    Path("s.yaml").write_text(
-        small_cluster.stated(
-            "apiVersion: waggle/v1alpha1\nname: s\nverify: brief\n"
-            "cluster: { snapshotPeriod: 1m }\nexporters: [{ id: archive, type: recorder }]\n"
-            f"workload: [{{ process: one-task, burst: {{ size: 20, every: 2m }}, from: {start}s, "
-            f"until: 5m }}]\nfaults: [{{ at: 160s, {KILL} }}]\n"
-        )
+    write_scenario(
+        "verify: brief\n"
+        "cluster: { snapshotPeriod: 1m }\nexporters: [{ id: archive, type: recorder }]\n"
+        f"workload: [{{ process: one-task, burst: {{ size: 20, every: 2m }}, from: {start}s, "
+        f"until: 5m }}]\nfaults: [{{ at: 160s, {KILL} }}]\n"
     )
     headline = said(f"run s.yaml --any-moment --seeds 12 --vary {INTERVAL}=15s,30s --out out")
     assert "12 moments may miss the worst, just after a burst" in headline

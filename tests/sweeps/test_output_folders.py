@@ -7,6 +7,8 @@ import pytest
 from built import WAGGLE
 from commands import execute
 
+pytestmark = pytest.mark.no_extra_runs
+
 SCENARIO = """apiVersion: waggle/v1alpha1
 name: mine
 verify: brief
@@ -39,6 +41,8 @@ def test_a_file_that_is_added_later_stays(waggle):
     assert mine.read_text() == "# mine\n"
 
 
+@pytest.mark.finds_causes
+@pytest.mark.shrinks_and_repeats
 def test_each_file_of_a_failed_run_is_protected_once_it_has_changed(waggle):
     Path("mine.yaml").write_text(SCENARIO + FAILING)
     waggle(*RUN, code=1)

@@ -10,6 +10,8 @@ import pytest
 import yaml
 from built import ROOT
 
+pytestmark = pytest.mark.no_extra_runs
+
 ORDERS = "9fdbd510bcea8342"  # the hashes are those that 0.10.0 gave
 SHRUNK = "d7f048f589eb037a"
 CARD = "2464736a69198c76"

@@ -11,6 +11,8 @@ import pytest
 import yaml
 from built import ROOT
 
+pytestmark = pytest.mark.no_extra_runs
+
 EARLIER = {"preset": "small", "costs": "fast", "version": "generic"}
 DRAWN = "swarm/runs/swarm/3/scenario.yaml"
 # What the changelog tells users to add.
@@ -135,7 +137,14 @@ def test_an_approved_state_is_compared(waggle):
     records = gzip.decompress(Path("approved/records.ndjson.gz").read_bytes())
     Path("approved/records.ndjson").write_bytes(records)
     waggle("init", "--language", "python", "--sink", "sqlite")
-    words = ("scenario.yaml", "--approved", "approved", "--only", "approved-state")
+    words = (
+        "scenario.yaml",
+        "--approved",
+        "approved",
+        "--only",
+        "approved-state",
+        "--no-code-coverage",
+    )
     waggle("test", *words)
     state = Path("approved/state.txt")
     state.write_text(state.read_text().replace("=COMPLETED", "=X").replace("=CREATED", "=X"))

@@ -1,15 +1,14 @@
 """--resume notices a change in the code that an exporter loads."""
 
-import json
 import sys
 from pathlib import Path
 
 import built
 import pytest
-import small_cluster
-from commands import must, waggle
+from commands import must, waggle, write, write_scenario
 
 pytestmark = pytest.mark.slow
+# It stands alone, because --resume follows its imports.
 PROGRAM = """import json, sys
 for line in sys.stdin:
     call = json.loads(line)
@@ -19,15 +18,8 @@ for line in sys.stdin:
 SITE = "venv/lib/python{}.{}/site-packages".format(*sys.version_info)
 
 
-def put(path, text):
-    Path(path).parent.mkdir(parents=True, exist_ok=True)
-    Path(path).write_text(text)
-
-
 def resume(exporter, code=0):
     scenario = {
-        "apiVersion": "waggle/v1alpha1",
-        "name": "s",
         "cluster": {"brokers": 1, "replicationFactor": 1},
         "workload": [{"process": "one-task", "rate": "2/s", "until": "1s"}],
         "exporters": [{"id": "mine", **exporter}],
@@ -35,7 +27,7 @@ def resume(exporter, code=0):
     }
     if "command" in exporter:
         scenario["tolerate"] = [{"untested": "unchecked-output", "reason": "it stores nothing"}]
-    put("s.yaml", small_cluster.stated(json.dumps(scenario)))
+    write_scenario(scenario)
     done = waggle("run", "s.yaml", "--seed", 1, "--out", "out", "--resume", code=code)
     assert ("cannot resume" in done.stderr) == (code == 2)
 
@@ -43,11 +35,11 @@ def resume(exporter, code=0):
 @pytest.mark.parametrize("place", ["{}/lib", "$ORIGIN/lib"])
 def test_a_changed_library_of_a_shared_object(place):
     def library(value):
-        put("lib/own.c", f"int own = {value};")
+        write("lib/own.c", f"int own = {value};")
         must("cc", "-shared", "-fPIC", "lib/own.c", "-o", "lib/libown.so")
 
     library(1)
-    put("mine.c", "extern int own; void on_record(void) { own++; }")
+    write("mine.c", "extern int own; void on_record(void) { own++; }")
     run_path = place.format(Path.cwd())
     flags = [f"-I{built.ROOT}/engine/include", "-Llib", "-lown", f"-Wl,-rpath,{run_path}"]
     snippet = built.ROOT / "tests/native/with_snippet.c"
@@ -59,9 +51,9 @@ def test_a_changed_library_of_a_shared_object(place):
 
 def test_a_missing_library_is_named_beside_one_that_is_found():
     for name in "found", "gone":
-        put(f"lib/{name}.c", f"int {name};")
+        write(f"lib/{name}.c", f"int {name};")
         must("cc", "-shared", "-fPIC", f"lib/{name}.c", "-o", f"lib/lib{name}.so")
-    put("mine.c", "extern int found, gone; int sum(void) { return found + gone; }")
+    write("mine.c", "extern int found, gone; int sum(void) { return found + gone; }")
     flags = "-Llib", "-lfound", "-lgone", "-Wl,-rpath,$ORIGIN/lib"
     must("cc", "-shared", "-fPIC", "mine.c", *flags, "-o", "libmine.so")
     Path("lib/libgone.so").unlink()
@@ -69,7 +61,7 @@ def test_a_missing_library_is_named_beside_one_that_is_found():
 
 
 def test_a_changed_python_module_or_package():
-    put("venv/pyvenv.cfg", f"home = {Path(sys.executable).resolve().parent}\n")
+    write("venv/pyvenv.cfg", f"home = {Path(sys.executable).resolve().parent}\n")
     Path("venv/bin").mkdir()
     Path("venv/bin/python").symlink_to(Path(sys.executable).resolve())
     files = {
@@ -78,13 +70,13 @@ def test_a_changed_python_module_or_package():
         f"{SITE}/other-1.0.dist-info/METADATA": "",
     }
     for path, text in files.items():
-        put(path, text)
+        write(path, text)
     command = ["venv/bin/python", "-B", "-m", "mine"]
     exporter = {"type": "stdio", "command": command, "environment": {"PYTHONPATH": "src"}}
     resume(exporter)
     for path, text in files.items():
-        put(path, text + "# changed\n")
+        write(path, text + "# changed\n")
         resume(exporter, code=2)
-        put(path, text)
-    put("src/unrelated.py", "")
+        write(path, text)
+    write("src/unrelated.py", "")
     resume(exporter)

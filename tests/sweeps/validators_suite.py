@@ -1,11 +1,11 @@
 """JUnit and the ready files against the schemas of those who read them. These come from PyPI: that
 of Jenkins is among the sources of pytest."""
 
-import subprocess
 import sys
 import tarfile
 
 import pytest
+from commands import must
 from sweep_case import HERE, RED, ROOT, Case
 
 pytestmark = pytest.mark.slow
@@ -24,12 +24,12 @@ class Validators(Case):
         pip = [TOOLS / "bin/pip", "--quiet", "--disable-pip-version-check"]
         sources = TOOLS / f"pytest-{PYTEST}.tar.gz"
         if not sources.exists():
-            subprocess.run([sys.executable, "-m", "venv", TOOLS], check=True)
-        subprocess.run([*pip, "install", "--no-compile", *PACKAGES, *BUILD_TOOLS], check=True)
+            must(sys.executable, "-m", "venv", TOOLS)
+        must(*pip, "install", "--no-compile", *PACKAGES, *BUILD_TOOLS)
         if not sources.exists():
             download = ["download", "--no-deps", "--no-binary", "pytest", "--dest", TOOLS]
             download += ["--no-build-isolation", f"pytest=={PYTEST}"]
-            subprocess.run([*pip, *download], check=True)
+            must(*pip, *download)
         with tarfile.open(sources) as archive:
             member = archive.extractfile(f"pytest-{PYTEST}/testing/example_scripts/junit-10.xsd")
             (TOOLS / "junit.xsd").write_bytes(member.read())

@@ -6,13 +6,17 @@ import shutil
 import sys
 
 import pytest
-from sweep_case import HERE, RED, Case
+from sweep_case import HERE, RED, ROOT, Case
 
-ACKNOWLEDGES_TOO_MUCH_LATE = """import json, sys
-for call in map(json.loads, sys.stdin):
+pytestmark = pytest.mark.no_extra_runs
+
+ACKNOWLEDGES_TOO_MUCH_LATE = f"""import sys
+sys.path.append("{ROOT}/tests/kit")
+from host import serve_calls
+def respond(call):
     at = call["record"]["position"] if "record" in call else 0
-    acks = [{"do": "ack", "position": at + 10**6 * (at > 500)}] if at else []
-    print(json.dumps({"call": call["call"], "result": "ok", "actions": acks}), flush=True)
+    return [dict(do="ack", position=at + 10**6 * (at > 500))] if at else []
+serve_calls(respond)
 """
 
 
@@ -146,7 +150,7 @@ class Versions(Case):
         shutil.copytree(HERE / "stored-0.6.0/approved", self.folder / "approved")
         self.waggle("init --language python --sink sqlite")
         line = (
-            "test --approved approved --only approved-state --zeebe-version 8.8 --shrink off "
+            "test --approved approved --only approved-state --no-code-coverage --zeebe-version 8.8 "
             """--args 'database: "${run.folder}/db"' """
             "--clear 'sqlite3 ${run.folder}/db < schema.sql' "
             """--state 'sqlite3 ${run.folder}/db "SELECT * FROM jobs"' """
@@ -165,7 +169,7 @@ class Versions(Case):
     def test_an_approved_state_of_0_7_0_is_compared(self):
         shutil.copytree(HERE / "stored-0.7.0/approved", self.folder / "approved")
         self.waggle("init --language python --sink sqlite")
-        line = "test scenario.yaml --approved approved --only approved-state --shrink off"
+        line = "test scenario.yaml --approved approved --only approved-state --no-code-coverage"
         self.waggle(line)
         self.write("approved/state.txt", self.read("approved/state.txt").replace("=CREATED", "=X"))
         self.assertIn("differs-from-approved", self.waggle(line, 1))

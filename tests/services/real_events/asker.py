@@ -8,6 +8,9 @@ import sys
 from pathlib import Path
 from typing import Any
 
+sys.path.append(str(Path(__file__).parents[2] / "kit"))
+from host import serve_calls  # type: ignore
+
 args: dict[str, Any] = {}
 seen: list[str] = []
 
@@ -29,16 +32,16 @@ def note(line: str) -> None:
     Path(args["report"]).write_text(json.dumps(seen))
 
 
-for text in sys.stdin:
-    call, actions = json.loads(text), list[dict[str, Any]]()
+def respond(call: dict[str, Any]) -> list[dict[str, Any]]:
+    actions: list[dict[str, Any]] = []
     if call["do"] == "configure":
-        args = call["args"]
+        args.update(call["args"])
     elif call["do"] == "export":
         actions = [{"do": "skip", "position": call["record"]["position"]}]
     elif call["do"] == "timer":
         note(args["lines"][call["timer"]])
     elif call["do"] == "open" and "later" in args and Path(args["report"]).exists():
-        seen = json.loads(Path(args["report"]).read_text())
+        seen[:] = json.loads(Path(args["report"]).read_text())
         note(args["later"])
     elif call["do"] == "open":
         if "file" in args:
@@ -48,4 +51,7 @@ for text in sys.stdin:
         actions = [
             {"do": "schedule", "timer": i, "delayNs": period * (i + 1)} for i in range(count)
         ]
-    print(json.dumps({"call": call["call"], "result": "ok", "actions": actions}), flush=True)
+    return actions
+
+
+serve_calls(respond)

@@ -7,9 +7,10 @@ import sys
 from pathlib import Path
 
 import pytest
+from commands import waggle
+from tcp_runs import NAMES, Run, harness, scenario, sink_servers
 
 HERE = Path(__file__).resolve().parent
-from tcp_runs import NAMES, Run, harness, scenario, sink_servers  # type: ignore  # noqa: E402
 
 pytestmark = [pytest.mark.slow, pytest.mark.usefixtures("own_servers")]
 
@@ -37,30 +38,30 @@ def exporter(sink=None, **args):
 
 @pytest.mark.costly
 def test_listed_rows_get_the_model():
-    done = Run(exporter(), options=["--repeat", 0]).passes()
+    done = Run(exporter()).passes()
     for part in "jobs: one row for each JOB key", "assignee always null; trace generated":
         assert part in "".join(done.result["sink_model"]), done.result["sink_model"]
-    wrong = Run(exporter(defect="swaps-columns"), options=["--shrink", "off"])
+    wrong = Run(exporter(defect="swaps-columns"))
     assert wrong.finds("sink-state").violations[0]["reason"] == "swapped-columns", wrong
     wrong.replays()
 
 
 @pytest.mark.parametrize(
-    ("words", "batch"),
-    [(["run", "--seed", 7], 20), (["test", "--only", "steady", "-j", 1], 2)],
+    "words",
+    [["run", "--seed", 7], ["test", "--only", "steady", "--workload", "own", "-j", 1]],
     ids=["run", "test"],
 )
-def test_a_database_option_gives_a_scenario_its_sink(words, batch):
+def test_a_database_option_gives_a_scenario_its_sink(words):
     command = [sys.executable, "-BS", str(HERE / "to_database.py")]
-    args = {"url": "${sink.url}", "types": ["JOB"], "batch": batch}
+    args = {"url": "${sink.url}", "types": ["JOB"], "batch": 2}
     path = scenario({"type": "stdio", "command": command, "args": args})
     url = f"redis://{sink_servers.redis().address}"
     options = ["--database", url, "--args", "defect: loses-one", "--shrink", "off"]
-    done = harness.execute(harness.WAGGLE, *words, path, *options, cwd=path.parent)
-    assert done.returncode == 1 and "ack-soundness" in done.stdout, done
+    done = waggle(*words, path, *options, code=1)
+    assert "ack-soundness" in done.stdout, done
     repeat = re.search(r"waggle ((run|replay) .*)", done.stdout)[1]
-    again = harness.execute(harness.WAGGLE, *shlex.split(repeat), cwd=path.parent)
-    assert again.returncode == 1 and "ack-soundness" in again.stdout, again
+    again = waggle(*shlex.split(repeat), code=1)
+    assert "ack-soundness" in again.stdout, again
 
 
 @pytest.mark.costly
@@ -69,7 +70,7 @@ def test_a_scenario_says_if_its_assertions_did_not_run():
     target = scenario(exporter({"assert": "true"}))
     cluster = harness.ONE_BROKER | {"skipRecords": [1]}
     own = harness.scenario({"id": "mine"}, cluster=cluster, seeds={"demo": 1}, verify="brief")
-    card = harness.must(harness.WAGGLE, "test", target, "--scenario", own, cwd=own.parent)
+    card = waggle("test", target, "--scenario", own).stdout
     assert "1 of 1 seeds checked, without assertions" in card, card
 
 
@@ -87,7 +88,7 @@ def test_a_wrong_listing_is_an_error_and_blames_no_exporter():
     mine = exporter()
     for command, why in commands:
         done = Run(mine | {"sink": mine["sink"] | {"rows": command}})
-        assert done.code == 2 and why in done.errors + done.result.get("error", ""), done
+        assert done.code == 2 and why in done.errors, done
         assert not done.violations, done
 
 
@@ -98,5 +99,7 @@ def test_rows_of_a_server_need_its_address_and_a_way_to_empty_them():
         ({"database": "${env.URL}"}, "mutually exclusive"),
         ({"rows": "cat ${run.folder}/rows"}, "cannot refer to the run"),
     ]:
-        done = harness.execute(harness.WAGGLE, "check", scenario(exporter(sink)))
-        assert done.returncode == 2 and why in done.stderr, done
+        keys = {"proxy": "127.0.0.1:1", "rows": "true", "clear": "true"} | sink
+        mine = {"type": "stdio", "command": ["true"], "args": {"port": "${sink.port}"}}
+        mine["sink"] = {key: value for key, value in keys.items() if value}
+        assert why in waggle("check", scenario(mine), code=2).stderr

@@ -175,11 +175,13 @@ def on_day(today, expression):
     return Run(job_with(expression), contract="sampleLog", variables={"WAGGLE_TODAY": today})
 
 
+@pytest.mark.slow
 def test_a_function_that_equals_the_date_only_today_is_no_copy():
     on_day("2026-12-01T12:00:00Z", f"date_trunc('month', {TIME})::date").passes()
     on_day("2026-12-16T05:00:00Z", f"({TIME})::date - 1").passes()
 
 
+@pytest.mark.slow
 def test_a_clock_with_twelve_hours_fails_at_any_hour():
     for hour in ("09", "15"):
         done = on_day(f"2026-12-16T{hour}:00:00Z", f"to_char({TIME}, 'YYYY-MM-DD HH:MI:SS')")

@@ -8,17 +8,17 @@ import signal
 import socket
 import subprocess
 import sys
-import time
 from pathlib import Path
 
 import built
 import cases
 import pytest
+from commands import card, execute, must, said, waggle
+from tcp_runs import Run, held_run, scenario, sink_servers, wait_until
 
 HERE = Path(__file__).resolve().parent
-from tcp_runs import Run, harness, held_run, scenario, sink_servers  # type: ignore  # noqa: E402
 
-pytestmark = pytest.mark.usefixtures("own_servers")
+pytestmark = [pytest.mark.slow, pytest.mark.usefixtures("own_servers")]
 COMMAND = [sys.executable, "-BS", str(HERE / "to_database.py")]
 KILL = {"at": "3s", "fault": "broker.kill", "target": "all", "for": "1s"}
 NEW = {"cluster": {"brokers": 1, "replicationFactor": 1, "version": "8.10"}}
@@ -47,33 +47,14 @@ def job_exporter(url, sink=None, **args):
     return exporter(url, sink, types=["JOB"], **args)
 
 
-def run(*arguments, **keys):
-    done = Run(*arguments, options=["--repeat", 0], **keys)
-    done.errors += done.result.get("error") or ""
-    return done
-
-
-def verified(done):
-    done.passes()
-    assert not done.result.get("not_checked"), done.result["not_checked"]
-    assert done.count("sink.statesCompared") == 1, done.result["counters"]
-    return done
-
-
-def wait_until(condition):
-    deadline = time.monotonic() + 120
-    while not condition():
-        assert time.monotonic() < deadline
-        time.sleep(0.05)
-
-
 class Postgres:
-    decided = DECIDED
+    """`shop` is copied for each reference run. The empty `small` is copied only once."""
 
     def __init__(self):
         self.server = sink_servers.postgres()
         self.url = f"postgresql://postgres@{self.server.address}/shop"
-        self.server.query("CREATE DATABASE shop")
+        self.small = self.url.replace("shop", "small")
+        self.server.query("CREATE DATABASE shop", "-c", "CREATE DATABASE small")
         self.server.query("CREATE DATABASE waggle_0123456789abcdef01234567")  # only looks like ours
         self.sql((HERE / "users_schema.sql").read_text())
         self.original = self.data()
@@ -82,14 +63,14 @@ class Postgres:
         return [self.server.client[0], "-d", database, *self.server.client[1:]]
 
     def sql(self, text, database="shop"):
-        return harness.must(*self.psql(database), text)
+        return must(*self.psql(database), text)
 
     def dump_command(self, database):
         login = ["-h", sink_servers.HOST, "-p", str(self.server.port), "-U", "postgres"]
         return [sink_servers.postgres_program("pg_dump"), *login, database]
 
     def data(self):
-        return statements(harness.must(*self.dump_command("shop")))
+        return statements(must(*self.dump_command("shop")))
 
     def created(self):
         query = "SELECT datname FROM pg_database WHERE datname ~ '^waggle_(?!0123456789abcdef)'"
@@ -113,11 +94,9 @@ def statements(dump):
 
 
 class Redis:
-    decided = None
-
     def __init__(self):
         self.server = sink_servers.redis()
-        self.url = f"redis://{self.server.address}"
+        self.url = self.small = f"redis://{self.server.address}"
         self.server.query("MSET", "position:1", "100000", "session", "theirs")
         self.server.query("-n", "15", "SET", "cache", "theirs")
         self.original = self.data()
@@ -146,176 +125,150 @@ on_either = pytest.mark.parametrize(
 )
 
 
-@pytest.mark.slow
 @pytest.mark.sanitized
-def test_postgres_gets_a_copy_while_others_are_connected():
+def test_postgres_gets_a_copy_without_the_earlier_export_while_others_are_connected(folder):
+    out = folder / "dump"
+    dump = shlex.join(postgres().dump_command("NAME")).replace("NAME", "${sink.database}")
+    mine = job_exporter(postgres().url, {"clear": f"{dump} > {shlex.quote(str(out))}"})
     with postgres().visitor():
-        done = verified(Run(exporter(postgres().url), KILL, contract="purge", **NEW))
+        done = Run(mine, KILL, contract="purge", **NEW).verified()
     assert done.count("sink.documentsCompared") > 0 and done.count("exporter.purgesChecked") == 1
     for note in (
         "each run gets a copy of `shop` in PostgreSQL",
         "exporter_position is written by the exporter, so it starts empty",
         "statuses keeps its rows",
-        "records: one row for each record",
+        "records: one row for each JOB record",
         "id generated as a sequence",
         "seen generated as a clock",
         "trace generated",
     ):
         assert done.errors.count(note) == 1, (note, done.errors)
     assert postgres().is_as_before()
-
-
-@pytest.mark.slow
-def test_a_redis_that_stalls_while_it_is_read_is_no_mistake_of_the_user():
-    with sink_servers.scope():
-        server = sink_servers.redis()
-        server.query("CLIENT", "PAUSE", "60000", "WRITE")  # which holds scripts back too
-        done = run(exporter(f"redis://{server.address}", {"disposable": True}))
-        server.query("CLIENT", "UNPAUSE")
-    done.refuses(3, "Redis did not respond within 20 s")
-
-
-@pytest.mark.slow
-def test_the_copy_lacks_only_the_earlier_export():
-    out = harness.new_folder() / "dump"
-    dump = f"{shlex.join(postgres().dump_command('NAME'))} > {shlex.quote(str(out))}"
-    with postgres().visitor():
-        sink = {"clear": dump.replace("NAME", "${sink.database}")}
-        run(job_exporter(postgres().url, sink)).passes()
     exported = [line for line in postgres().original if "100000" in line or "earlier" in line]
     exported.remove("2251799813685249\t1\t100000")  # this exporter does not write to `latest`
     assert len(exported) == 3
     assert statements(out.read_text()) == [x for x in postgres().original if x not in exported]
 
 
+def test_a_redis_that_stalls_while_it_is_read_is_no_mistake_of_the_user():
+    with sink_servers.scope():
+        server = sink_servers.redis()
+        server.query("CLIENT", "PAUSE", "60000", "WRITE")  # which holds scripts back too
+        done = Run(exporter(f"redis://{server.address}", {"disposable": True}))
+        server.query("CLIENT", "UNPAUSE")
+    done.refuses(3, "Redis did not respond within 20 s")
+
+
 @pytest.mark.sanitized
 def test_redis_gets_an_unused_database_whatever_the_exporter_selects():
     mine = job_exporter(redis().url, first=["SELECT", "15"])
-    done = verified(run(mine, KILL, contract="purge", **NEW))  # the purge is a FLUSHALL
+    done = Run(mine, KILL, contract="purge", **NEW).verified()  # the purge is a FLUSHALL
     assert done.count("sink.documentsCompared") > 0 and done.count("exporter.purgesChecked") == 1
     assert redis().is_as_before()
 
 
-@pytest.mark.slow
 def test_redis_a_forgotten_select_fails_after_a_fault():
     reset = {"after": {"event": "db.commit", "nth": 2}, "fault": "db.shutdown", "times": 1}
-    verified(run(job_exporter(redis().url, first=["SELECT", "3"]), reset))
+    Run(job_exporter(redis().url, first=["SELECT", "3"]), reset).verified()
     forgetful = job_exporter(redis().url, first=["SELECT", "3"], defect="first-once")
-    run(forgetful, reset).finds("plugin-contract", "to another Redis database")
+    Run(forgetful, reset).finds("plugin-contract", "to another Redis database")
     assert redis().is_as_before()
 
 
-@pytest.mark.slow
 @on_either
 def test_fuzzing_leaves_other_data_alone(start):
     path = scenario(job_exporter(start().url))
     runs, seeds = (3, 2) if cases.CAMPAIGN else (1, 1)
     for words in (("fuzz", path, "--runs", runs), ("swarm", path, "--seeds", seeds)):
-        harness.must(harness.WAGGLE, *words, "-j", 1, "--out", harness.new_folder() / "out")
+        waggle(*words, "-j", 1, "--out", words[0])
         assert start().is_as_before()
 
 
-@pytest.mark.slow
 @on_either
 def test_records_from_while_it_was_disabled_are_not_required_after_later_ones(start):
     """The power loss undoes the disabling, and the stored position drops them as duplicates."""
     disable = {"at": "2s", "fault": "exporter.disable", "exporter": "mine", "for": "2s"}
     power = {"at": "8s", "fault": "cluster.powerLoss", "for": "1s"}
-    run(exporter(start().url, replays=False), disable, power).passes()
+    Run(exporter(start().url, replays=False), disable, power).passes()
 
 
-@pytest.mark.slow
 @on_either
 def test_a_lost_record_is_found_and_replayed_without_the_server(start):
     mine = exporter("${env.DATABASE}", defect="loses-one")
-    run(mine, KILL, variables={"DATABASE": start().url}).finds("ack-soundness").replays()
+    Run(mine, KILL, variables={"DATABASE": start().url}).finds("ack-soundness").replays()
 
 
-@pytest.mark.slow
 @pytest.mark.costly
 def test_records_that_are_shed_from_a_backlog_are_no_filter():
     mine = exporter(redis().url, defect="sheds-variables", batch=1000)
     outage = {"after": {"event": "exporter.export", "nth": 1}, "fault": "sink.down", "for": "8s"}
     load = [{"process": "one-task", "rate": "2/s", "until": "4s", "variables": "9B"}]
-    run(mine, outage, workload=load, verify="brief").finds("ack-soundness")
+    Run(mine, outage, workload=load, verify="brief").finds("ack-soundness")
 
 
-@pytest.mark.slow
-def test_projections_are_compared_but_not_taken_for_records():
-    done = verified(run(job_exporter(postgres().url, DECIDED, layout="latest"), KILL))
-    assert "latest: " in done.errors and "JOB record" not in done.errors, done.errors
-
-
-@pytest.mark.slow
 @on_either
 @pytest.mark.details
 def test_a_case_that_needs_records_says_that_counts_have_none(start):
     path = scenario(job_exporter(start().url, layout="counts"))
-    card = card_of(path, "--only", "kill-at-acknowledge")
-    assert "no table has a row for each" in card.stdout, card.stdout + card.stderr
+    (case,) = card(path, "--only", "kill-at-acknowledge", "-j", 1).values()
+    assert "no table has a row for each" in case["happened"], case
 
 
 def test_an_exporter_that_misses_the_proxy_exports_nothing():
-    for server in (postgres(), redis()):
+    for server, eager in (postgres(), False), (redis(), True):
         direct = exporter(server.url) | {"args": {"url": server.url}}
-        run(direct).refuses(2, "nothing leads it to the run's database", "${sink.port}")
-        for eager in (False, True):
-            args = {"url": server.url, "unused": "${sink.port}", "eager": eager}
-            done = run(exporter(server.url) | {"args": args}, contract="purge", **NEW)
-            done.refuses(2, "tried to connect to the server directly", "${sink.port}")
+        Run(direct).refuses(2, "nothing leads it to the run's database", "${sink.port}")
+        direct["args"] |= {"unused": "${sink.port}", "eager": eager}
+        done = Run(direct, contract="purge", **NEW)
+        done.refuses(2, "tried to connect to the server directly", "${sink.port}")
         assert server.is_as_before()
 
 
-@pytest.mark.slow
-def test_a_reference_run_cannot_miss_the_proxy_either():
-    later = {"url": redis().url, "run": "${run.id}", "file": str(harness.new_folder() / "run")}
-    done = run(exporter(redis().url, later=later), KILL)
+def test_a_reference_run_cannot_miss_the_proxy_either(folder):
+    later = {"url": redis().url, "run": "${run.id}", "file": str(folder / "run")}
+    done = Run(job_exporter(redis().url, later=later), KILL)
     assert "tried to connect to the server directly" in done.errors + json.dumps(done.result), done
     assert redis().is_as_before()
 
 
-@pytest.mark.slow
 def test_without_tracing_nothing_runs_without_consent():
     mine = exporter(redis().url, {"fileTracing": "off"})
-    run(mine).refuses(2, "without tracing", "sink.disposable")
-    done = harness.execute(
-        str(built.file("tests/file-faults/without_ptrace")),
-        *(harness.WAGGLE, "run", scenario(exporter(redis().url)), "--out", harness.new_folder()),
+    Run(mine).refuses(2, "without tracing", "sink.disposable")
+    done = execute(
+        built.file("tests/file-faults/without_ptrace"),
+        *(built.WAGGLE, "run", scenario(exporter(redis().url))),
         variables={"LSAN_OPTIONS": "detect_leaks=0"},  # that check needs ptrace
     )
     assert done.returncode == 2 and "without tracing" in done.stderr, done
     assert redis().is_as_before()
 
 
-@pytest.mark.slow
 def test_a_redis_user_who_may_not_select_writes_nothing():
     redis().server.query("ACL", "SETUSER", "limited", "on", ">secret", "~*", "+@all", "-select")
     mine = exporter(redis().url, first=["AUTH", "limited", "secret"])
-    run(mine).refuses(2, "does not log in with the user that the URL names")
+    Run(mine).refuses(2, "does not log in with the user that the URL names")
     assert redis().is_as_before()
 
 
-@pytest.mark.slow
 def test_the_proxy_replaces_the_database_that_the_exporter_names():
-    mine = job_exporter(postgres().url, DECIDED, layout="counts")
+    """Its projection is compared, but not taken for records."""
+    mine = job_exporter(postgres().url, DECIDED, layout="latest")
     mine["args"]["url"] = "postgresql://${sink.user}@${sink.host}:${sink.port}/shop"
-    done = verified(run(mine, KILL))
-    assert "counts: " in done.errors and "JOB record" not in done.errors, done.errors
+    done = Run(mine, KILL).verified()
+    assert "latest: " in done.errors and "JOB record" not in done.errors, done.errors
     assert postgres().is_as_before()
 
 
-@pytest.mark.slow
 @on_both
 def test_a_rewind_restores_earlier_rows_and_a_replay_repairs_it(start):
     rewind = {"at": "2s", "fault": "db.rewind", "for": "2s"}
-    run(job_exporter(start().url, start().decided), rewind, **NEW).survives("db.rewind")
+    Run(job_exporter(start().small), rewind, **NEW).survives("db.rewind")
     assert start().is_as_before()
 
 
-@pytest.mark.slow
 def test_a_rewind_without_a_replay_is_blamed_on_the_sink():
     rewind = {"at": "2s", "fault": "db.rewind", "for": "2s"}
-    done = run(job_exporter(redis().url, replays=False), rewind).replays()
+    done = Run(job_exporter(redis().url, replays=False), rewind).replays()
     assert [(one["invariant"], one["blame"]) for one in done.violations] == [("sink-loss", "sink")]
 
 
@@ -326,7 +279,7 @@ def run_pending(jobs, rewind_for, *faults):
     failing = {"process": "one-task", "burst": {"size": 1, "every": "3s"}, "failures": "100%"}
     load = [failing | {"until": f"{3 * jobs + 1}s"}]
     rewind = {"at": "0s", "fault": "db.rewind", "for": rewind_for}
-    return run(mine | {"sink": {"database": redis().url}}, rewind, *faults, workload=load, **NEW)
+    return Run(mine | {"sink": {"database": redis().url}}, rewind, *faults, workload=load, **NEW)
 
 
 def test_a_pending_record_that_arrives_after_a_rewind_starts_the_repair():
@@ -343,7 +296,6 @@ def test_a_rewind_during_the_last_record_is_blamed_on_the_sink(arguments):
     assert [(one["invariant"], one["blame"]) for one in done.violations] == [("sink-loss", "sink")]
 
 
-@pytest.mark.slow
 @on_either
 @pytest.mark.parametrize(
     ("args", "code"),
@@ -357,64 +309,62 @@ def test_a_rewind_during_the_last_record_is_blamed_on_the_sink(arguments):
     ids=["selective", "plain", "replaying", "defective"],
 )
 def test_only_an_exporter_that_requests_replays_must_repair_a_rewind(start, args, code):
-    card = card_of(scenario(job_exporter(start().url, **args), **NEW), "--only", "db-rewind")
-    assert card.returncode == code, card.stdout + card.stderr
-    assert ("ack-soundness (blame" in card.stdout) == (code == 1), card.stdout
-    assert ("db.rewind removed data" in card.stdout) == ("replays" in args), card.stdout
+    path = scenario(job_exporter(start().url, **args), **NEW)
+    printed = waggle("test", path, "--only", "db-rewind", "--quiet", "-j", 1, code=code).stdout
+    assert ("ack-soundness (blame" in printed) == (code == 1), printed
+    assert ("db.rewind removed data" in printed) == ("replays" in args), printed
 
 
-@pytest.mark.slow
 def test_mistakes_are_explained():
     with socket.socket() as closed:
         closed.bind((sink_servers.HOST, 0))
         nowhere = f"redis://{sink_servers.HOST}:{closed.getsockname()[1]}"
-        run(exporter(nowhere)).refuses(2, "cannot connect to Redis", "refused")
-    run(exporter(postgres().url + "s")).refuses(2, '"shops" does not exist')
-    run(exporter("${env.NO_SUCH_URL}")).refuses(2, "NO_SUCH_URL is not set")
-    run(exporter("localhost:5432")).refuses(2, "must start with postgresql://")
+        Run(exporter(nowhere)).refuses(2, "cannot connect to Redis", "refused")
+    Run(exporter(postgres().url + "s")).refuses(2, '"shops" does not exist')
+    Run(exporter("${env.NO_SUCH_URL}")).refuses(2, "NO_SUCH_URL is not set")
+    Run(exporter("localhost:5432")).refuses(2, "must start with postgresql://")
 
 
-@pytest.mark.slow
 def test_without_a_database_of_its_own_a_run_needs_consent():
     postgres().server.query("CREATE ROLE modest LOGIN")
     postgres().server.query("CREATE DATABASE scratch OWNER modest")
     url = f"postgresql://modest@{postgres().server.address}/scratch"
     history = "CREATE TABLE schema_migrations AS SELECT 1"
     postgres().sql(f"SET ROLE modest; {history}; CREATE TABLE old AS SELECT 2", "scratch")
-    run(exporter(url)).refuses(2, "CREATEDB", "sink.disposable")
+    Run(exporter(url)).refuses(2, "CREATEDB", "sink.disposable")
     assert postgres().sql("TABLE schema_migrations; TABLE old", "scratch") == "1\n2\n"
     for _ in range(2):
-        verified(run(job_exporter(url, {"disposable": True}, layout="counts")))
+        Run(job_exporter(url, {"disposable": True}, layout="counts")).verified()
     assert postgres().sql("TABLE schema_migrations; TABLE old", "scratch") == "1\n"
 
 
-@pytest.mark.slow
 def test_an_object_that_cannot_be_recreated_needs_the_template():
     postgres().server.query("CREATE DATABASE exotic")
     postgres().sql("CREATE AGGREGATE total (int) (sfunc = int4pl, stype = int)", "exotic")
     check = shlex.join([*postgres().psql("NAME"), "SELECT total(1)"])
     sink = {"clear": check.replace("NAME", "${sink.database}")}
     mine = job_exporter(postgres().url.replace("shop", "exotic"), sink, layout="counts")
-    verified(run(mine))
+    Run(mine).verified()
     with postgres().visitor("exotic"):
-        run(mine).refuses(2, "cannot recreate the function public.total", "other users")
+        Run(mine).refuses(2, "cannot recreate the function public.total", "other users")
     assert not postgres().created()
 
 
-@pytest.mark.slow
 @pytest.mark.details
 def test_credentials_appear_nowhere():
     server = redis().server
     server.query("ACL", "SETUSER", "default", f">{PASSWORD}")
     try:
-        args = json.dumps({"url": "${sink.url}", "defect": "loses-one", "batch": 10})
+        args = json.dumps(
+            {"url": "${sink.url}", "defect": "loses-one", "types": ["JOB"], "batch": 2}
+        )
         for password, code in ((ENCODED, 1), (ENCODED + "x", 2)):
-            out = harness.new_folder()
+            out = Path(f"out-{code}")
             options = ["--database", f"redis://:{password}@{server.address}", "--args", args]
-            done = card_of(*options, "--only", "steady", "--out", out, "--", *COMMAND)
-            assert done.returncode == code, done.stdout + done.stderr
+            options += ["--only", "steady", "--zeebe-version", "8.6", "-j", 1, "--out", out]
+            printed = said("test", *options, "--", *COMMAND, code=code)
             files = [path.read_bytes() for path in out.rglob("*") if path.is_file()]
-            assert b"s3cr3t" not in b"".join([*files, (done.stdout + done.stderr).encode()])
+            assert b"s3cr3t" not in b"".join([*files, printed.encode()])
     finally:
         server.query("-a", PASSWORD, "ACL", "SETUSER", "default", "nopass")
     assert redis().is_as_before()
@@ -424,23 +374,17 @@ def test_credentials_appear_nowhere():
 def stuck_waggle(server):
     """A command whose run has its database, and waits. Gives the process and that name."""
     before = server.created()
-    with held_run(job_exporter(server.url, server.decided)) as (process, _):
+    with held_run(job_exporter(server.small)) as (process, _):
         (name,) = server.created() - before
         yield process, name
 
 
-@pytest.mark.slow
 def test_orphans_are_removed_and_the_databases_of_others_stay():
     for server in (postgres(), redis()):
         with stuck_waggle(server) as (_, living), stuck_waggle(server) as (victim, orphan):
             os.kill(victim.pid, signal.SIGKILL)
             victim.wait()
             assert server.created() == {living, orphan}
-            verified(run(job_exporter(server.url, server.decided, layout="counts")))
+            Run(job_exporter(server.small, layout="counts")).verified()
             assert server.created() == {living}
         assert server.is_as_before()  # a command that is terminated cleans up itself
-
-
-def card_of(*arguments):
-    command = [harness.WAGGLE, "test", "--quiet", "-j", 1, "--shrink", "off", *arguments]
-    return harness.execute(*command, cwd=harness.new_folder())

@@ -5,6 +5,7 @@ import re
 
 import observed
 import pytest
+from commands import said, waggle
 from model_suite import Run, card, harness, job_exporter, private_servers, scenario, violates
 
 pytestmark = [pytest.mark.slow, pytest.mark.usefixtures("own_servers")]
@@ -18,13 +19,15 @@ SEEN = "CREATE TABLE seen (position bigint, at timestamptz, PRIMARY KEY (positio
 INSERT = f"INSERT INTO seen VALUES ({{position}}, {AT}) ON CONFLICT DO NOTHING"
 
 
-def run(mine, *faults, **keys):
-    return Run(mine, *faults, options=["--repeat", 0, "--shrink", "off"], **keys)
-
-
 def exporter(sink=None, schema="SELECT", **args):
     """Each has a new database, so that a copy would only cost time."""
     return job_exporter({"disposable": True, **(sink or {})}, schema, **args)
+
+
+def recorded(schema, *faults, today=None, cluster=harness.ONE_BROKER, **args):
+    """A recording also has the real time at which each run took place."""
+    mine = observed.exporter(schema=schema, types=["JOB"], **args)
+    return observed.Run(mine, *faults, today=today, cluster=cluster)
 
 
 def archive(sink=None, **args):
@@ -40,9 +43,9 @@ def expiring(keep_ms, **args):
 def test_retention_by_the_servers_clock_passes():
     outage = {"at": "3s", "fault": "sink.down", "for": "2s"}
     first = "DELETE FROM seen WHERE at < now() - interval '90 days'"
-    run(exporter(schema=SEEN, also=INSERT, first=first), outage).passes()
-    done = run(exporter(schema=SEEN, also=INSERT, first=first), outage, cluster=FIXED)
-    violates(done, "lines-missing", "seen")
+    Run(exporter(schema=SEEN, also=INSERT, first=first), outage).passes()
+    done = recorded(SEEN, outage, cluster=FIXED, also=INSERT, first=first)
+    observed.violates(done, "lines-missing", "seen")
 
 
 def partitioned(today):
@@ -92,11 +95,11 @@ def test_a_second_delivery_may_note_the_day_or_the_local_time():
         "INSERT INTO seen VALUES ({position}) ON CONFLICT (position) DO UPDATE SET "
         "day = current_date, minute = date_trunc('minute', now() AT TIME ZONE INTERVAL '+09:00')"
     )
-    done = run(exporter(schema=schema, also=insert, design="forgets-position"), kill).passes()
+    done = recorded(schema, kill, also=insert, design="forgets-position").passes()
     assert "seen.day" in str(done.result["not_checked"]), done.result
     insert = insert.partition("day =")[0] + f"minute = {AT} AT TIME ZONE 'UTC'"
-    done = run(exporter(schema=schema, also=insert, design="forgets-position"), kill)
-    violates(done, "lines-missing", "but null without faults")
+    done = recorded(schema, kill, also=insert, design="forgets-position")
+    observed.violates(done, "lines-missing", "but null without faults")
 
 
 def test_the_hour_of_a_record_is_compared_at_any_minute():
@@ -105,7 +108,7 @@ def test_the_hour_of_a_record_is_compared_at_any_minute():
     late = earlier.strftime("%Y-%m-%dT%H:45:00Z")
     schema = "CREATE TABLE seen (position bigint PRIMARY KEY, hour timestamptz)"
     insert = f"INSERT INTO seen VALUES ({{position}}, date_trunc('hour', {AT}, 'UTC'))"
-    done = run(exporter(schema=schema, also=insert), variables={"WAGGLE_TODAY": late}).passes()
+    done = recorded(schema, also=insert, today=late).passes()
     assert "hour always" in done.result["sink_model"], done.result["sink_model"]
     assert "seen.hour" not in str(done.result.get("not_checked")), done.result
 
@@ -114,8 +117,8 @@ def test_the_servers_hour_and_day_are_left_out_once_they_have_changed():
     schema = "CREATE TABLE seen (position bigint PRIMARY KEY, hour timestamptz, day date)"
     values = "{position}, date_trunc('hour', now(), 'UTC'), (now() AT TIME ZONE 'UTC')::date"
     yesterday = datetime.datetime.now(datetime.UTC).date() - datetime.timedelta(1)
-    mine = exporter(schema=schema, also=f"INSERT INTO seen VALUES ({values})")
-    done = run(mine, variables={"WAGGLE_TODAY": f"{yesterday}T23:59:00Z"}).passes()
+    insert = f"INSERT INTO seen VALUES ({values})"
+    done = recorded(schema, also=insert, today=f"{yesterday}T23:59:00Z").passes()
     left_out = str(done.result["not_checked"])
     is_now = "hour generated" in done.result["sink_model"]  # in the first minutes of an hour
     assert (is_now or "seen.hour" in left_out) and "seen.day" in left_out, left_out
@@ -127,17 +130,17 @@ def test_a_long_timer_does_not_expire_new_entries():
     model.write_text(text.replace("PT0.1S", "P7D"))
     load = [{"process": "ban", "rate": "2/s", "until": "2s"}]
     mine = expiring(HOUR_MS, types=["TIMER", "JOB"])
-    done = run(mine, processes=[{"bpmn": str(model)}], workload=load).passes()
+    done = Run(mine, processes=[{"bpmn": str(model)}], workload=load).passes()
     assert done.result["figures"]["lost"] == 0 and "skippedMs" in str(done.result), done
 
 
 def test_a_wrong_expiry_fails_and_a_right_one_survives_a_long_run():
-    done = run(expiring(-HOUR_MS), variables=THIS_MINUTE)
+    done = Run(expiring(-HOUR_MS), variables=THIS_MINUTE)
     violates(done, "wrong-expiry", "nothing stays in the sink today")
     jump = {"at": "2s", "fault": "clock.jump", "by": "25h", "target": "all", "for": "2s"}
-    done = run(expiring(HOUR_MS // 12), jump).passes()
+    done = Run(expiring(HOUR_MS // 12), jump).passes()
     assert done.count("fault.fired.clock.jump") == 1 and done.result["figures"]["lost"] == 0, done
-    done, out = card(expiring(HOUR_MS // 12), "new-year")
+    done, out = card(expiring(HOUR_MS // 12), "new-year", "--quick")
     assert done.returncode == 0 and "1 passed" in done.stdout, done
     assert "change: date" in (out / "new-year.yaml").read_text()
 
@@ -149,27 +152,26 @@ def test_the_time_of_a_record_is_compared_but_the_real_one_is_not():
         "ON CONFLICT (position) DO UPDATE SET at = seen.at + interval '1 second'"
     )
     kill = {"at": "3s", "fault": "broker.kill", "target": "all", "for": "1s"}
-    done = run(exporter(schema=schema, also=insert, design="forgets-position"), kill)
-    violates(done, "lines-missing", ": at is ")
+    done = recorded(schema, kill, also=insert, design="forgets-position")
+    observed.violates(done, "lines-missing", ": at is ")
     assert "minute generated" in done.result["sink_model"], done.result["sink_model"]
 
 
 def test_a_replay_has_the_recorded_date():
-    done = run(archive(defect="loses-one"), variables=ANOTHER_DAY)
+    done = Run(archive(defect="loses-one"), variables=ANOTHER_DAY)
     done.finds("ack-soundness").replays()
 
 
-def test_simulated_runs_and_approved_states_do_not_depend_on_the_day():
+def test_simulated_runs_and_approved_states_do_not_depend_on_the_day(folder):
     built_in = {"type": "recorder"}
-    hashes = [run(built_in, variables=day).passes().result["hash"] for day in ({}, ANOTHER_DAY)]
-    dated = run(built_in, cluster={**harness.ONE_BROKER, "date": "2031-05-06"}).passes()
+    hashes = [Run(built_in, variables=day).passes().result["hash"] for day in ({}, ANOTHER_DAY)]
+    dated = Run(built_in, cluster={**harness.ONE_BROKER, "date": "2031-05-06"}).passes()
     assert hashes[0] == hashes[1] != dated.result["hash"], hashes
-    folder = harness.new_folder()
     mine = archive({"approved": str(folder / "approved")})
-    harness.must(harness.WAGGLE, "plugin", "approve", scenario(mine), "--out", folder / "out")
+    waggle("plugin", "approve", scenario(mine))
     assert re.search(r"timestamp\W+1700000", (folder / "approved/state.txt").read_text())
-    run(mine, variables=ANOTHER_DAY).passes()
-    run(mine, cluster={**harness.ONE_BROKER, "date": "today"}).passes()
+    Run(mine, variables=ANOTHER_DAY).passes()
+    Run(mine, cluster={**harness.ONE_BROKER, "date": "today"}).passes()
 
 
 def test_invalid_dates_are_rejected_with_their_place():
@@ -180,6 +182,5 @@ def test_invalid_dates_are_rejected_with_their_place():
         ("today", {"WAGGLE_TODAY": "soon"}, "WAGGLE_TODAY"),
     ):
         path = scenario(mine, cluster={"date": date})
-        done = harness.execute(harness.WAGGLE, "check", path, variables=variables)
-        said = done.stdout + done.stderr
-        assert done.returncode == 2 and "invalid date" in said and place in said, said
+        printed = said("check", path, variables=variables, code=2)
+        assert "invalid date" in printed and place in printed, printed

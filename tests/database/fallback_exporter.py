@@ -6,8 +6,9 @@ import sqlite3
 import sys
 from contextlib import closing
 
-sys.path.append(f"{sys.path[0]}/../lib")
-from lean import Stream, dumps, loads  # type: ignore
+sys.path += [f"{sys.path[0]}/../{name}" for name in ("kit", "lib")]
+import host  # type: ignore
+from lean import Stream  # type: ignore
 
 TYPE_CHECKING = False  # each run starts this program several times, so it imports little
 if TYPE_CHECKING:
@@ -16,6 +17,7 @@ if TYPE_CHECKING:
     Json = dict[str, Any]
 
 TABLE = "CREATE TABLE IF NOT EXISTS jobs (id bigint PRIMARY KEY, state text)"
+ARGS: Json = {}
 
 
 def execute(args: Json, sql: str, *values: Any) -> None:
@@ -37,25 +39,20 @@ def export(args: Json, record: Json) -> None:
         execute(args, "REPLACE INTO jobs VALUES (?, ?)", record["key"], record["intent"])
 
 
-def main() -> None:
-    args: Json = {}
-    for line in sys.stdin:
-        call = loads(line)
-        answer = {"call": call["call"], "result": "ok", "actions": []}
-        if call["do"] == "configure":
-            args = call["args"]
-            types = args.get("types", ["JOB"])
-            answer["features"] = ["instances", "purge"]
-            answer["actions"] = [{"do": "filter", "recordTypes": ["EVENT"], "valueTypes": types}]
-        try:
-            if call["do"] == "export":
-                export(args, call["record"])
-                answer["actions"] = [{"do": "ack", "position": call["record"]["position"]}]
-            elif call["do"] == "purge":
-                execute(args, "DELETE FROM jobs")
-        except (OSError, sqlite3.Error) as error:
-            answer |= {"result": "retry", "reason": str(error)}
-        print(dumps(answer), flush=True)
+def respond(call: Json) -> Json:
+    if call["do"] == "configure":
+        ARGS.update(call["args"])
+        wanted = {"recordTypes": ["EVENT"], "valueTypes": ARGS.get("types", ["JOB"])}
+        return {"features": ["instances", "purge"], "actions": [{"do": "filter", **wanted}]}
+    try:
+        if call["do"] == "export":
+            export(ARGS, call["record"])
+            return {"actions": [{"do": "ack", "position": call["record"]["position"]}]}
+        if call["do"] == "purge":
+            execute(ARGS, "DELETE FROM jobs")
+    except (OSError, sqlite3.Error) as error:
+        return {"result": "retry", "reason": str(error)}
+    return {}
 
 
-main()
+host.serve_calls(respond)

@@ -9,6 +9,7 @@ import shlex
 import cases
 import pytest
 from cause_suite import TIME, job_with, orm, tables
+from commands import waggle
 from model_suite import Run, exporter, harness, scenario, sink_servers
 
 pytestmark = [
@@ -90,7 +91,7 @@ def test_an_approved_state_always_passes_until_the_exporter_changes():
         draw, folder = random.Random(number), harness.new_folder()
         design = orm(sink={"approved": str(folder / "approved")})
         words = ["plugin", "approve", scenario(with_password(design, draw)), "--out", folder / "o"]
-        harness.must(harness.WAGGLE, *words, variables=some_day(draw))
+        waggle(*words, variables=some_day(draw))
         options = ["--repeat", 0, "--shrink", "off"]
         Run(with_password(design, draw), options=options, variables=some_day(draw)).passes()
         design["on"]["JOB"] = design["on"]["JOB"].replace("{intent}", "lower({intent})")

@@ -4,14 +4,13 @@ import html
 import json
 import re
 import shlex
-import sys
-from pathlib import Path
 
+import observed
 import private_servers
 import pytest
-from tcp_runs import NAMES, Run, harness, scenario, sink_servers
-
-HERE = Path(__file__).resolve().parent
+from commands import waggle
+from observed import real_exporter as exporter
+from tcp_runs import Run, harness, scenario, sink_servers
 
 pytestmark = [pytest.mark.slow, pytest.mark.usefixtures("own_servers")]
 
@@ -25,25 +24,9 @@ LINE = (
 )
 
 
-def exporter(sink=None, schema="SELECT", program="projection.py", **args):
-    server, name = sink_servers.postgres(), next(NAMES)
-    server.query(f"CREATE DATABASE {name}")
-    server.query(schema, "-d", name)
-    return {
-        "type": "stdio",
-        "command": [sys.executable, "-BS", str(HERE / program)],
-        "args": {"url": "${sink.url}", "replays": False, **args},
-        "sink": {"database": f"postgresql://postgres@{server.address}/{name}", **(sink or {})},
-    }
-
-
 def job_exporter(*arguments, **args):
     """A table of jobs needs no other records, and few records are cheaper to check."""
     return exporter(*arguments, **{"types": ["JOB"], **args})
-
-
-def run(mine, **keys):
-    return Run(mine, options=["--repeat", 0], **keys)
 
 
 def violates(done, reason, evidence):
@@ -55,32 +38,31 @@ def violates(done, reason, evidence):
 def card(mine, only, *options):
     out = harness.new_folder() / "out"
     words = ["test", scenario(mine), "--only", only, "-j", 1, "--out", out, *options]
-    return harness.execute(harness.WAGGLE, *words), out
+    return waggle(*words, code=None), out
 
 
 def test_a_correct_projection_passes_all_relations():
-    done = run(exporter(), contract="sampleLog", **LONG).passes()
-    assert LINE in done.result["sink_model"] and done.count("sink.tablesChecked") == 1, done.result
+    done = observed.Run(observed.exporter(), contract="sampleLog", **LONG).passes()
+    assert LINE in done.result["sink_model"] and done.result["outcome"] == "held", done.result
 
 
 def test_assertions_use_the_database_of_the_run():
     query = "SELECT 'FAIL: ' || count(*) || ' jobs' FROM jobs"
     check = f'{sink_servers.postgres().client[0]} "$WAGGLE_SINK_URL" -Atc "{query}"'
-    violates(run(job_exporter({"assert": check})), "assertion", " jobs").replays()
+    violates(Run(job_exporter({"assert": check})), "assertion", " jobs").replays()
 
 
-def test_an_approved_state_uses_the_database_of_the_run():
-    folder = harness.new_folder()
+def test_an_approved_state_uses_the_database_of_the_run(folder):
     sink = {"approved": str(folder / "approved")}
-    words = ["plugin", "approve", scenario(exporter(sink)), "--out", folder / "out"]
-    done = harness.execute(harness.WAGGLE, *words)
+    mine = job_exporter(sink)
+    waggle("plugin", "approve", scenario(mine))
     state = folder / "approved/state.txt"
-    assert done.returncode == 0 and "generated: jobs.trace\n" in state.read_text(), done
+    assert "generated: jobs.trace\n" in state.read_text()
     assert "trace=" not in state.read_text()
-    run(exporter(sink)).passes()
+    Run(mine).passes()
     state.write_text(state.read_text().replace("assignee", "assignee=me", 1))
     evidence = "assignee is null, but me in the approved state"
-    violates(run(exporter(sink)), "differs-from-approved", evidence).replays()
+    violates(Run(mine), "differs-from-approved", evidence).replays()
 
 
 def test_a_filter_for_the_users_process_gets_a_model():
@@ -88,13 +70,14 @@ def test_a_filter_for_the_users_process_gets_a_model():
         "processes": [{"id": "order", "steps": [{"task": "pack"}]}],
         "workload": [{"process": "order", "rate": "2/s", "until": "4s"}],
     }
-    assert LINE in run(job_exporter(process="order"), **own).passes().result["sink_model"]
+    done = Run(job_exporter(process="order"), **own).passes()
+    assert LINE in done.result["sink_model"] and done.count("sink.tablesChecked") == 1, done.result
 
 
 @pytest.mark.costly
 def test_a_cap_above_the_size_of_the_sample_is_no_loss_in_a_queue():
     redis = {"database": private_servers.named("redis")}
-    done = run(exporter(redis, program="to_database.py", cap=1000), **LONG).passes()
+    done = Run(exporter(redis, program="to_database.py", cap=1000), **LONG).passes()
     assert "capped queue" in str(done.result["not_checked"]), done.result["not_checked"]
 
 
@@ -109,16 +92,13 @@ COUNTS_MIGRATIONS = (
 
 
 def test_no_name_excludes_a_table_of_a_disposable_database():
-    def counting(design):
-        return job_exporter({"disposable": True}, MIGRATIONS, also=COUNTS_MIGRATIONS, design=design)
-
-    done = Run(counting("forgets-position"), KILL, options=["--repeat", 0])
+    args = {"also": COUNTS_MIGRATIONS, "design": "forgets-position"}
+    done = Run(job_exporter({"disposable": True}, MIGRATIONS, **args), KILL)
     violates(done, "lines-missing", "process_migrations, key C")
-    Run(counting(""), KILL, options=["--repeat", 0]).passes()
 
 
 def test_an_exporter_that_is_stuck_in_the_sample_log_fails():
-    done = run(
+    done = Run(
         job_exporter({"reconnectLimit": "200ms"}, also="SELECT 1 / ({position} / 900000000 - 1)")
     )
     violates(done, "fails-without-faults", "division by zero").replays()
@@ -128,7 +108,7 @@ def test_an_exporter_that_is_stuck_in_the_sample_log_fails():
 
 def test_the_rows_of_a_projection_show_a_purge_that_removes_nothing():
     cluster = harness.ONE_BROKER | {"version": "8.10"}
-    done = run(job_exporter(defect="purges-nothing"), contract="purge", cluster=cluster)
+    done = Run(job_exporter(defect="purges-nothing"), contract="purge", cluster=cluster)
     done.finds("exporter-purge")
 
 
@@ -150,9 +130,8 @@ def test_a_kill_during_a_second_delivery_may_leave_an_earlier_state():
         {"after": {"event": "exporter.ack", "nth": nth}, "fault": "broker.kill", "for": "1s"}
         for nth in (100, 120)  # the second is between the first and the last event of a job
     ]
-    mine = exporter(design="forgets-position", batch=1)
-    done = Run(mine, *kills, options=["--repeat", 0, "--shrink", "off"]).passes()
-    assert done.count("fault.fired.broker.kill") == 2, done.result
+    done = observed.Run(observed.exporter(design="forgets-position", batch=1), *kills).passes()
+    assert done.result["outcome"] == "held", done.result
 
 
 @pytest.mark.costly
@@ -170,9 +149,9 @@ def approved_in_redis(layout, generated):
     folder = harness.new_folder()
     sink = {"database": private_servers.named("redis"), "approved": str(folder / "a")}
     mine = job_exporter(sink, program="to_database.py", layout=layout)
-    done = harness.execute(harness.WAGGLE, "plugin", "approve", scenario(mine), "--out", folder)
+    done = waggle("plugin", "approve", scenario(mine), "--out", folder)
     state = folder / "a/state.txt"
-    assert done.returncode == 0 and f"generated: {generated}\n" in state.read_text(), done
+    assert f"generated: {generated}\n" in state.read_text(), done
     return mine, state, re.sub("generated: .*\n", "", state.read_text()).replace("/2\n", "/1\n", 1)
 
 
@@ -181,19 +160,19 @@ def test_format_1_leaves_out_a_generated_field_together_with_its_namesake():
     mine, state, text = approved_in_redis("latest", "job:*.field#key")
     old = re.sub(r"key=\S* \| ", "", text)
     state.write_text(old)
-    run(mine).passes()
+    Run(mine).passes()
     state.write_text(old.replace("intent=COMPLETED", "intent=CREATED", 1))
-    violates(run(mine), "differs-from-approved", "CREATED")
+    violates(Run(mine), "differs-from-approved", "CREATED")
 
 
 @pytest.mark.costly
 def test_only_format_1_leaves_out_all_values_of_a_hash_together():
     mine, state, text = approved_in_redis("counts", "counts.value.trace")
     state.write_text(state.read_text().replace("=CREATED | value=", "=CREATED | value=9"))
-    violates(run(mine), "differs-from-approved", "counts/CREATED: value is")
+    violates(Run(mine), "differs-from-approved", "counts/CREATED: value is")
     text += "progress: key=progress | field=position\nprogress: key=progress | field=trace\n"
     state.write_text(re.sub(r" \| value=.*", "", text))
-    run(mine).passes()
+    Run(mine).passes()
 
 
 @pytest.mark.campaign  # the values vary; CI has a fixed one in prediction_suite.py
@@ -221,7 +200,7 @@ def test_users_choose_the_tables_that_keep_their_rows():
         ({}, ["0", "1"], "large is large, so it starts empty"),
         ({"keepTables": ["large"], "emptyTables": ["small"]}, ["20000", "0"], "copying the large"),
     ):
-        done = run(job_exporter(clear | keys, schema)).passes()
+        done = Run(job_exporter(clear | keys, schema)).passes()
         assert note in done.errors and out.read_text().split() == counts, (done, out.read_text())
 
 

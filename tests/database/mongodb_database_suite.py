@@ -18,10 +18,11 @@ pytestmark = [pytest.mark.slow, pytest.mark.usefixtures("own_servers")]
 KILL = {"at": "3s", "fault": "broker.kill", "target": "all", "for": "1s"}
 NEW = {"cluster": {"brokers": 1, "replicationFactor": 1, "version": "8.10"}}
 LOOKS_LIKE_OURS = "waggle_0123456789abcdef01234567"
-THEIRS = {"admin", "config", "local", "shop", "other", LOOKS_LIKE_OURS}
+THEIRS = {"admin", "config", "local", "shop", "small", "other", LOOKS_LIKE_OURS}
 
 # With these, Waggle need not find out which collections the exporter writes.
 DECIDED = {"emptyTables": ["records", "positions"], "keepTables": ["statuses", "changelog"]}
+EMPTIED = {"emptyTables": ["records"]}  # the same for `small`
 
 
 def describe(database):
@@ -40,6 +41,7 @@ class Shop:
     def __init__(self):
         self.client = mongodb_server.replica_set().admin
         self.url = f"mongodb://{mongodb_server.replica_set().address}/shop?replicaSet=rs"
+        self.small = self.url.replace("shop", "small")  # much cheaper to copy
         shop = self.client.shop
         shop.records.insert_one({"partitionId": 1, "position": 100000})
         shop.records.create_index("intent", partialFilterExpression={"valueType": "JOB"})
@@ -52,12 +54,12 @@ class Shop:
         shop.create_collection("ordered", clusteredIndex={"key": {"_id": 1}, "unique": True})
         shop.create_collection("series", timeseries={"timeField": "at", "metaField": "about"})
         shop.create_collection("first", viewOn="statuses", pipeline=[{"$limit": 1}])
-        for name in ("other", LOOKS_LIKE_OURS):
+        for name in ("small", "other", LOOKS_LIKE_OURS):
             self.client[name].records.insert_one({"theirs": True})
         self.original = self.data()
 
     def data(self):
-        names, admin = ("shop", "other", LOOKS_LIKE_OURS), self.client.admin
+        names, admin = ("shop", "small", "other", LOOKS_LIKE_OURS), self.client.admin
         settings = admin.command("getParameter", "*") | admin.command("profile", -1)
         return [
             *(describe(self.client[name]) for name in names),
@@ -91,26 +93,20 @@ def job_exporter(database=None, sink=None, **args):
     return exporter(database, sink, types=["JOB"], **args)
 
 
-def run(*arguments, **keys):
-    done = Run(*arguments, options=["--repeat", 0], **keys)
-    done.errors += done.result.get("error") or ""
-    return done
-
-
-def verified(done):
-    assert not done.passes().result.get("not_checked"), done.result["not_checked"]
-    assert done.count("sink.statesCompared") == 1, done.result["counters"]
-    return done
+def plain(database=None, sink=None, **args):
+    """For safeguards that do not depend on the client library."""
+    command = [sys.executable, "-BS", str(Path(__file__).with_name("mongodb_commands.py"))]
+    return exporter(database, sink, **args) | {"command": command, "environment": {}}
 
 
 def waiting_waggle(url=None, **sink):
-    return held_run(job_exporter(url, sink))
+    return held_run(plain(url, sink))
 
 
 @pytest.mark.costly
 def test_records_are_compared_without_their_object_ids():
     mine = job_exporter(design="transaction", whole=True)
-    done = verified(run(mine, KILL, contract="purge", **NEW))
+    done = Run(mine, KILL, contract="purge", **NEW).verified()
     assert done.count("sink.documentsCompared") > 0 and done.count("exporter.purgesChecked") == 1
     for note in (
         "each run gets a copy of `shop` in MongoDB",
@@ -125,8 +121,11 @@ def test_records_are_compared_without_their_object_ids():
 
 @pytest.mark.sanitized
 def test_the_copy_lacks_only_the_rows_of_emptied_collections():
-    with waiting_waggle(emptyTables=["records", "positions"]) as (_, name):
+    with waiting_waggle(emptyTables=["records", "positions"]) as (process, name):
         copy = describe(shop().client[name])
+        children = Path(f"/proc/{process.pid}/task/{process.pid}/children").read_text().split()
+        maps = "".join(Path(f"/proc/{child}/maps").read_text() for child in children)
+    assert "libmongoc" in maps and "/dev/shm/mongoc" not in maps, "a kill would leave that file"
     expected = shop().original[0]
     emptied = {name: (*expected[name][:2], []) for name in ("records", "positions")}
     assert copy == expected | emptied, (copy, expected)
@@ -149,51 +148,45 @@ def test_no_command_reaches_another_database():
     commands.append(["admin", {"bulkWrite": 1, **operations}])
     first = [[database, list(command.items())] for database, command in commands]
     url = "mongodb://${sink.host}:${sink.port}/other"
-    done = verified(run(job_exporter(sink=DECIDED, first=first, url=url)))
+    done = Run(plain(sink=DECIDED, first=first, url=url)).verified()
     for name in ("mine", "bulk"):
         assert f"database: {name}: " in done.errors, done.errors
     for database, command, words in [
-        ("shop", {"applyOps": [insertion]}, "`applyOps`"),
-        ("shop", {"createUser": "another", "pwd": "any", "roles": []}, "`createUser`"),
-        ("shop", {"profile": 0, "slowms": 7}, "`profile`"),
+        ("small", {"applyOps": [insertion]}, "`applyOps`"),
+        ("small", {"createUser": "another", "pwd": "any", "roles": []}, "`createUser`"),
+        ("small", {"profile": 0, "slowms": 7}, "`profile`"),
         ("admin", {"setParameter": 1, "notablescan": True}, "`setParameter`"),
         ("other", {"find": "records"}, "second database"),
-        ("shop", commands[1][1], "second database"),
+        ("small", commands[1][1], "second database"),
     ]:
-        mine = job_exporter(first=[[database, list(command.items())]])
-        run(mine).refuses(2, words, "sink.proxy")
+        mine = plain(shop().small, EMPTIED, first=[[database, list(command.items())]])
+        Run(mine).refuses(2, words, "sink.proxy")
     assert shop().is_as_before()
 
 
 def test_an_exporter_that_misses_the_proxy_exports_nothing():
-    direct = exporter(url=shop().url + "&serverSelectionTimeoutMS=500", unused="${sink.port}")
-    run(direct).refuses(2, "tried to connect to the server directly")
+    direct = plain(shop().small, url=shop().small, unused="${sink.port}")
+    Run(direct).refuses(2, "tried to connect to the server directly")
     assert shop().is_as_before()
 
 
 def test_orphans_are_removed_and_the_databases_of_others_stay():
-    with waiting_waggle() as (_, living), waiting_waggle() as (victim, orphan):
+    url = shop().small
+    with waiting_waggle(url) as (_, living), waiting_waggle(url) as (victim, orphan):
         victim.kill()
         victim.wait()
         assert shop().created() == {living, orphan}
-        verified(run(job_exporter(sink=DECIDED)))
+        Run(plain(url, EMPTIED)).verified()
         assert shop().created() == {living}
     assert shop().is_as_before()
 
 
-def test_the_client_library_has_no_file_that_a_kill_would_leave():
-    with waiting_waggle() as (process, _):
-        children = Path(f"/proc/{process.pid}/task/{process.pid}/children").read_text().split()
-        maps = "".join(Path(f"/proc/{child}/maps").read_text() for child in children)
-    assert "libmongoc" in maps and "/dev/shm/mongoc" not in maps, maps
-
-
 def test_behind_mongos_a_run_leaves_the_database_of_another_one():
     router = mongodb_server.router()
-    router.admin.shop.statuses.insert_one({"name": "open"})
-    url = f"mongodb://{router.address}/shop"
+    router.admin.small.statuses.insert_one({"name": "open"})
+    url = f"mongodb://{router.address}/small"
     with waiting_waggle(url) as (_, living):
-        verified(run(job_exporter(url)))
+        Run(plain(url, {"keepTables": ["statuses"]})).verified()
         assert set(router.admin.list_database_names()) - THEIRS == {living}
 
 
@@ -207,11 +200,11 @@ def test_a_gateway_that_changes_names_causes_no_deletion():
     port = mongodb_server.replica_set().port
     assert shop().is_as_before()
     with relay(port, use_one_database) as address:
-        run(exporter(f"mongodb://{address}/shop")).refuses(2, f"arrive in `{LOOKS_LIKE_OURS}`")
+        Run(exporter(f"mongodb://{address}/small")).refuses(2, f"arrive in `{LOOKS_LIKE_OURS}`")
     with relay(port, hide_application) as address:
-        url = f"mongodb://{address}/shop"
+        url = f"mongodb://{address}/small"
         with waiting_waggle(url) as (_, living):
-            verified(run(job_exporter(url, DECIDED)))
+            Run(plain(url, EMPTIED)).verified()
             assert shop().created() == {living}
     shop().client.drop_database(living)
     assert shop().is_as_before()
@@ -227,13 +220,13 @@ def test_a_user_logs_in_to_its_own_database_and_needs_consent():
             root.shop.command("createUser", user, **keys)
         root.shop.old.insert_one({})
         url = f"mongodb://USER:s3cr3t@{server.address}/shop"
-        verified(run(job_exporter(url.replace("USER", "wide")), KILL))
+        Run(job_exporter(url.replace("USER", "wide"))).verified()
         modest = url.replace("USER", "modest")
-        run(exporter(modest)).refuses(2, "not authorized", "sink.disposable")
-        wrong = run(exporter(modest.replace("s3cr3t", "s3cr3t2")))
+        Run(exporter(modest)).refuses(2, "not authorized", "sink.disposable")
+        wrong = Run(exporter(modest.replace("s3cr3t", "s3cr3t2")))
         wrong.refuses(2, "cannot connect to MongoDB", "Authentication failed")
         assert "s3cr3t" not in wrong.errors and root.shop.list_collection_names() == ["old"]
         assert root.shop.old.count_documents({}) == 1
-        verified(run(job_exporter(modest, {"disposable": True})))
+        Run(job_exporter(modest, {"disposable": True})).verified()
         assert root.shop.old.count_documents({}) == 0 < root.shop.records.count_documents({})
         assert set(root.list_database_names()) <= THEIRS

@@ -119,8 +119,7 @@ def conversation(*requests, login=None, **sink):
 def converse(*requests, **options):
     exporter, out = conversation(*requests, **options)
     with nothing_changes():
-        run = Run(exporter, options=["--repeat", 0], tolerate=NO_RECORDS)
-    run.errors += run.result.get("error") or ""
+        run = Run(exporter, tolerate=NO_RECORDS)
     return run, out
 
 
@@ -167,23 +166,21 @@ def test_every_way_to_the_users_database_leads_to_the_copy():
 
 
 def test_sql_that_could_reach_other_data_is_refused():
+    """test_mysql_names.c and test_mysql_statements.c have further statements."""
     for sql, words in [
         ("DELETE FROM bank.accounts", "names a database other than"),
-        ("DROP DATABASE bank", "names a database other than"),
         ("PREPARE s FROM 'DELETE FROM shop.audit'; EXECUTE s", "PREPARE"),
         ("USE bank", "second database, `bank`"),
         ("SET GLOBAL max_connections = 77", "`SET GLOBAL`"),
-        ("CREATE USER another", "`CREATE USER`"),
-        ("GRANT SELECT ON * TO plain", "`GRANT`"),
-        ("SELECT 1 INTO OUTFILE 'rows'", "`INTO OUTFILE`"),
-        ("CREATE PROCEDURE p() SET @@global.max_connections = 77; CALL p()", "`SET global`"),
         ("UPDATE performance_schema.setup_consumers SET enabled = 'NO'", "names a database"),
         ("KILL 1", "`KILL`"),
     ]:
         run, _ = converse(client.query(sql), login=client.login("root", "shop"), **DECIDED)
         run.refuses(2, words, "sink.proxy")
     shutdown = client.packets(b"\x08\0")
-    converse(shutdown, login=client.login("root", "shop"))[0].refuses(2, "`command 0x08`")
+    converse(shutdown, login=client.login("root", "shop"), **DECIDED)[0].refuses(
+        2, "`command 0x08`"
+    )
     converse(client.packets(b"\2bank"))[0].refuses(2, "second database, `bank`")
 
 
@@ -236,7 +233,7 @@ def test_jdbc_drivers_work_with_a_pool_flyway_and_hibernate(scheme):
     jdbc += "&sslMode=disable" * (scheme == "mariadb")
     exporter = {"type": "stdio", "command": [*map(str, command), jdbc], "sink": sink}
     with nothing_changes():
-        run = Run(exporter, options=["--repeat", 0, "--run-timeout", "10m"])
+        run = Run(exporter, options=["--run-timeout", "10m"])
     # It writes no record of the log, so the output cannot be checked.
     assert run.code == 4 and not run.violations and "database: migrated: " in run.errors, run
 

@@ -6,11 +6,13 @@ import hashlib
 import json
 import lzma
 import os
+import sys
 from pathlib import Path
 
 import built
-import model_suite
-from model_suite import harness
+import tcp_runs
+from commands import execute
+from tcp_runs import harness
 
 FOLDER = Path(__file__).resolve().parent / "observations"
 BESIDE_WAGGLE = built.WAGGLE.with_name("replay_observations")  # script/mutants puts one there
@@ -18,28 +20,36 @@ REPLAY = BESIDE_WAGGLE if BESIDE_WAGGLE.exists() else built.file("replay_observa
 STALE = 3
 
 
+def real_exporter(sink=None, schema="SELECT", program="projection.py", **args):
+    """One of the programs in this folder, with a new database in PostgreSQL."""
+    server, name = tcp_runs.sink_servers.postgres(), next(tcp_runs.NAMES)
+    server.query(f"CREATE DATABASE {name}")
+    server.query(schema, "-d", name)
+    return {
+        "type": "stdio",
+        "command": [sys.executable, "-BS", str(FOLDER.parent / program)],
+        "args": {"url": "${sink.url}", "replays": False, **args},
+        "sink": {"database": f"postgresql://postgres@{server.address}/{name}", **(sink or {})},
+    }
+
+
 def exporter(sink=None, schema="SELECT", program="projection.py", **args):
-    """The arguments of the function with this name in model_suite."""
+    """The arguments of `real_exporter`."""
     return {"sink": sink, "schema": schema, "program": program, **args}
 
 
 def replay(path):
     if not path.exists():
         return None
-    done = harness.execute(REPLAY, input=lzma.decompress(path.read_bytes()).decode())
+    done = execute(REPLAY, input=lzma.decompress(path.read_bytes()).decode())
     assert done.returncode in (0, STALE), done
     return json.loads(done.stdout) if done.returncode == 0 else None
 
 
-def record(path, mine, faults, variables=None, **keys):
+def record(path, scenario, variables):
     folder = harness.new_folder()
-    real = model_suite.Run(
-        model_suite.exporter(**mine),
-        *faults,
-        options=["--repeat", 0, "--shrink", "off"],
-        variables={"WAGGLE_OBSERVATIONS": str(folder), **(variables or {})},
-        **keys,
-    )
+    variables = {"WAGGLE_TODAY": tcp_runs.TODAY, "WAGGLE_OBSERVATIONS": str(folder), **variables}
+    real = harness.Run(scenario, "--repeat", 0, "--shrink", "off", variables=variables)
     reasons = [each["reason"] for each in real.violations if each["invariant"] == "sink-state"]
     assert real.code == bool(reasons), real
     first = min(folder.iterdir(), key=os.path.getmtime)
@@ -49,14 +59,15 @@ def record(path, mine, faults, variables=None, **keys):
     return result
 
 
-class Run:
-    def __init__(self, mine, *faults, **keys):
-        digest = hashlib.sha256(json.dumps([mine, faults, keys]).encode()).hexdigest()[:8]
-        path = FOLDER / f"{Path(mine['program']).stem}-{digest}.ndjson.xz"
+class Recording:
+    """`make_scenario` and `variables` are used only for a new recording."""
+
+    def __init__(self, name, make_scenario, variables=None):
+        path = FOLDER / f"{name}.ndjson.xz"
         self.result = replay(path)
         if self.result is None:
             assert os.environ.get("WAGGLE_RECORD"), f"{path} is outdated; set WAGGLE_RECORD=1"
-            self.result = record(path, mine, faults, **keys)
+            self.result = record(path, make_scenario(), variables or {})
         self.result["sink_model"] = "\n".join(self.result.pop("tables"))
 
     def passes(self, warns=False):
@@ -64,6 +75,19 @@ class Run:
         assert not self.result["violations"], self.result
         assert self.result["outcome"] != "violated", self.result
         return self
+
+
+class Run(Recording):
+    """Its arguments name the recording, except `today`, a date relative to the real one."""
+
+    def __init__(self, mine, *faults, today=None, **keys):
+        digest = hashlib.sha256(json.dumps([mine, faults, keys]).encode()).hexdigest()[:8]
+        variables = keys.pop("variables", {}) | ({"WAGGLE_TODAY": today} if today else {})
+        super().__init__(
+            f"{Path(mine['program']).stem}-{digest}",
+            lambda: tcp_runs.scenario(real_exporter(**mine), *faults, **keys),
+            variables,
+        )
 
 
 def violates(done, reason, evidence, **place):

@@ -9,7 +9,8 @@ from contextlib import closing, contextmanager
 from pathlib import Path
 
 import pytest
-from harness import ONE_BROKER, WAGGLE, execute, new_folder, scenario
+from commands import ONE_BROKER, waggle
+from harness import new_folder, scenario
 
 pytestmark = pytest.mark.slow
 
@@ -40,11 +41,8 @@ class Project:
 
     def waggle(self, command, *words, **variables):
         options = ["--shrink", "off", "-j", 1, "--out", "out"]
-        done = execute(
-            *(WAGGLE, command, "scenario.yaml", *options, *words),
-            cwd=self.folder,
-            variables=variables,
-        )
+        words = (command, "scenario.yaml", *options, *words)
+        done = waggle(*words, code=None, cwd=self.folder, variables=variables)
         self.said = " ".join((done.stdout + done.stderr).split())
         return done
 
@@ -209,7 +207,7 @@ def test_a_secret_in_a_statement_is_masked_in_every_file():
 def test_doctor_checks_the_folder_that_runs_use():
     folder = new_folder()
     for temporary, level in (folder, "ok"), (folder / "missing", "FAIL"):
-        done = execute(WAGGLE, "doctor", variables={"TMPDIR": str(temporary)})
+        done = waggle("doctor", code=None, variables={"TMPDIR": str(temporary)})
         (line,) = (line for line in done.stdout.splitlines() if line.split()[1:2] == ["tmp"])
         assert line.split()[0] == level, done
     assert done.returncode == 1 and str(temporary) in line and not list(folder.iterdir())

@@ -67,6 +67,7 @@ def test_a_name_that_only_ends_like_a_field_is_no_evidence_of_a_swap():
     violates(with_names("job_type", "element_id"), "swapped-columns", "holds value.elementId")
 
 
+@pytest.mark.slow
 def test_a_wrong_cell_fails_with_its_record_and_the_experiment():
     done = rewritten(predicted("csv"), change("text", "worker", "null"))
     violates(done, "wrong-copy", "has null instead of `null` in the row of JOB 22517")
@@ -115,6 +116,7 @@ def test_an_ignored_event_that_ends_nothing_passes():
     Run(predicted(None, "ignores-timeouts"), workload=load).passes()
 
 
+@pytest.mark.slow
 def test_an_entity_that_has_ended_may_not_stay_open():
     for designs in ((), ("deletes",)):
         done = Run(predicted("ignores-cancellation", *designs), **CANCELLED_JOBS)

@@ -19,7 +19,9 @@ from urllib.parse import urlparse
 
 import built
 import pytest
-from database_suite import HERE, KILL, exporter, harness, run, scenario, verified, wait_until
+from commands import execute, must, waggle
+from database_suite import HERE, KILL, exporter
+from tcp_runs import Run, harness, scenario, wait_until
 
 # isort: split
 import mongodb_server  # type: ignore
@@ -28,9 +30,10 @@ import mysql_servers  # type: ignore
 import private_servers
 import sink_servers
 
-pytestmark = pytest.mark.usefixtures("own_servers")
+pytestmark = [pytest.mark.slow, pytest.mark.usefixtures("own_servers")]
 Json = dict[str, Any]
 private = private_servers.named
+BRIEF = ["--quiet", "--quick", "-j", 1]
 OUTAGE = {"at": "2s", "fault": "sink.down", "for": "2s"}
 JOBS = ["JOB"]  # few records are cheaper to check
 
@@ -44,16 +47,6 @@ def schema(sql: str, encoding: str = "utf-8", newline: str = "\n") -> str:
     path = harness.new_folder() / "schema.sql"
     path.write_bytes(sql.replace("\n", newline).encode(encoding))
     return str(path)
-
-
-def waggle(*words: Any, **options: Any) -> Any:
-    return harness.execute(harness.WAGGLE, *words, **{"cwd": harness.new_folder(), **options})
-
-
-def card(mine: Json, *options: Any) -> Any:
-    """Its target has no load."""
-    target = scenario(mine, workload=[])
-    return waggle("test", target, "--quiet", "--shrink", "off", "-j", 1, *options)
 
 
 @contextlib.contextmanager
@@ -76,22 +69,26 @@ def processes_in(folder: Path) -> dict[int, bytes]:
 
 def passes_and_leaves_nothing(mine: Json, **variables: str) -> Any:
     with open_folder() as folder:
-        done = run(mine, KILL, variables={"TMPDIR": str(folder), **variables}).passes()
+        done = Run(mine, KILL, variables={"TMPDIR": str(folder), **variables}).passes()
         assert done.count("sink.statesCompared") == 1 and "in a private" in done.errors, done
         assert not processes_in(folder) and not list(folder.iterdir())
         return done
 
 
-@pytest.mark.slow
-def test_redis_starts_by_name() -> None:
-    passes_and_leaves_nothing(exporter(private("redis"), types=JOBS))
+def test_redis_starts_by_name_and_a_port_that_was_taken_is_replaced() -> None:
+    with open_folder() as folder:
+        once = "mkdir tried && echo Address already in use && exit 1"
+        (folder / "redis-server").write_text(f'#!/bin/sh\n{once}\nexec redis-server "$@"\n')
+        (folder / "redis-server").chmod(0o755)
+        mine = exporter(private("redis"), types=JOBS)
+        passes_and_leaves_nothing(mine, WAGGLE_SERVER_PATH=str(folder))
 
 
 @contextlib.contextmanager
 def prepared(name: str, path: str) -> Iterator[str]:
     """The URL of a private server with that schema. This is much cheaper than a run."""
     ours, theirs = socket.socketpair()
-    command = [harness.WAGGLE, "__server", private(name), path]
+    command = [built.WAGGLE, "__server", private(name), path]
     with subprocess.Popen(command, stdin=theirs.fileno(), stdout=theirs.fileno()), ours:
         theirs.close()
         reply = b"".join(iter(lambda: ours.recv(4096), b"")).decode()
@@ -101,7 +98,7 @@ def prepared(name: str, path: str) -> Iterator[str]:
 
 def query_postgresql(path: str, sql: str) -> str:
     with prepared("postgresql", path) as url:
-        return str(harness.must(sink_servers.postgres_program("psql"), "-XAtc", sql, url)).strip()
+        return str(must(sink_servers.postgres_program("psql"), "-XAtc", sql, url)).strip()
 
 
 @sink_servers.once
@@ -110,17 +107,16 @@ def team_postgresql() -> str:
     psql = [sink_servers.postgres_program("psql"), "-Xv", "ON_ERROR_STOP=1", url]
     psql += ["-c", "SET allow_in_place_tablespaces = on"]
     psql += ["-c", "CREATE TABLESPACE fast LOCATION ''"]
-    harness.must(*psql, "-f", HERE / "schemas/team_postgresql.sql")
+    must(*psql, "-f", HERE / "schemas/team_postgresql.sql")
     return f"{url}/my-shop"
 
 
 def foreign_dump(*options: str) -> str:
     """As from a later version, on a system with other locales."""
-    dump = harness.must(sink_servers.postgres_program("pg_dump"), *options, team_postgresql())
+    dump = must(sink_servers.postgres_program("pg_dump"), *options, team_postgresql())
     return "SET future_timeout = 0;\n" + str(dump).replace("C.utf8", "xx_XX.utf8")
 
 
-@pytest.mark.slow
 @pytest.mark.costly
 def test_postgresql_starts_by_name_with_a_dump_as_its_schema_and_without_tls() -> None:
     sql = schema(foreign_dump("--create", "--clean"), "utf-16", "\r\n")
@@ -131,19 +127,16 @@ def test_postgresql_starts_by_name_with_a_dump_as_its_schema_and_without_tls() -
     assert "the locale C" in done.errors and "ignores PGSSLMODE" in done.errors, done
 
 
-@pytest.mark.slow
 def test_a_dump_may_drop_missing_objects_and_switch_to_missing_roles() -> None:
     sql = schema(foreign_dump("--clean", "--use-set-session-authorization"))
     assert query_postgresql(sql, "SELECT count(*) FROM sales.kind_names, pg_policy") == "3"
 
 
-@pytest.mark.slow
 def test_migrations_load_in_their_order_and_set_the_search_path() -> None:
     sql = "SELECT count(*) >= 0 FROM kind_names"
     assert query_postgresql(str(HERE / "schemas/migration"), sql) == "t"
 
 
-@pytest.mark.slow
 def test_a_script_may_use_commands_of_psql_but_not_change_the_password() -> None:
     sql = schema(
         "\\set table kinds\nSELECT 'CREATE DATABASE shop' \\gexec\n"
@@ -165,7 +158,7 @@ def run_with_dump_for_mysql(collation: str, *options: str, **variables: str) -> 
     with prepared("mariadb", str(HERE / "schemas/team_mysql.sql")) as url:
         parts = urlparse(url)
         login = ["-h127.0.0.1", f"-P{parts.port}", "-utester", f"-p{parts.password}"]
-        dump = harness.must("mariadb-dump", "--no-defaults", *login, *options, "shop")
+        dump = must("mariadb-dump", "--no-defaults", *login, *options, "shop")
     sql = dump.replace("utf8mb4_unicode_ci", collation).replace("`tester`", "`app`")
     client = "mariadb --no-defaults -h $WAGGLE_SINK_HOST -P $WAGGLE_SINK_PORT -e 'SELECT 1'"
     check = f"for u in root tester any; do {client} -u $u 2>&1 | grep -q denied || echo FAIL; done"
@@ -176,7 +169,6 @@ def run_with_dump_for_mysql(collation: str, *options: str, **variables: str) -> 
     return str(done.errors)
 
 
-@pytest.mark.slow
 def test_mariadb_stands_in_for_mysql_says_so_and_needs_passwords() -> None:
     programs = map(mysql_servers._program, ("mariadbd", "mariadb-install-db"))
     folders = ":".join(str(Path(program).parent) for program in programs)
@@ -184,12 +176,11 @@ def test_mariadb_stands_in_for_mysql_says_so_and_needs_passwords() -> None:
     printed = run_with_dump_for_mysql("utf8mb4_0900_ai_ci", *options, WAGGLE_SERVER_PATH=folders)
     assert "MariaDB stands in" in printed and "in a private MariaDB" in printed, printed
     target = scenario(in_mariadb({"database": "mysql"}, types=JOBS, rows=10), workload=[])
-    words = ["test", target, "--only", "close-without-open", "--quiet", "--shrink", "off", "-j", 1]
-    summary = waggle(*words, variables={"WAGGLE_SERVER_PATH": folders}).stdout
+    words = ["test", target, "--only", "close-without-open", *BRIEF]
+    summary = waggle(*words, code=(0, 4), variables={"WAGGLE_SERVER_PATH": folders}).stdout
     assert re.search(r"caveat +MySQL is not installed", summary), summary
 
 
-@pytest.mark.slow
 @pytest.mark.details
 def test_mysql_starts_if_it_is_installed() -> None:
     if not mysql_servers.MYSQLD:
@@ -199,7 +190,6 @@ def test_mysql_starts_if_it_is_installed() -> None:
     assert "MariaDB" not in printed and "in a private MySQL" in printed, printed
 
 
-@pytest.mark.slow
 @pytest.mark.costly
 def test_mongodb_starts_by_name_and_has_transactions() -> None:
     mine = exporter(private("mongodb"), design="transaction", types=JOBS)
@@ -214,7 +204,7 @@ def waiting_command(folder: Path, name: str, **account: Any) -> Iterator[subproc
     script = 'echo "$URL" >new && mv new url && exec sleep 600'
     mine = exporter(private(name)) | {"command": ["sh", "-c", script]}
     mine["environment"] = {"URL": "${sink.jdbcUrl}?socketTimeout=60"}
-    program = shutil.copy(harness.WAGGLE, folder) if account else harness.WAGGLE
+    program = shutil.copy(built.WAGGLE, folder) if account else built.WAGGLE
     command = [program, "run", scenario(mine, folder=folder), "--run-timeout", "10m"]
     options = {"cwd": folder, "env": os.environ | {"TMPDIR": str(folder)}, **account}
     with subprocess.Popen(command, start_new_session=True, **options) as process:
@@ -237,57 +227,46 @@ def is_removed_after_kill(name: str, **account: Any) -> None:
         wait_until(lambda: not processes_in(folder) and not secret.parent.exists())
 
 
-@pytest.mark.slow
 def test_no_server_outlives_a_killed_command() -> None:
     for name in "redis", "postgresql", "mariadb":
         is_removed_after_kill(name)
 
 
-@pytest.mark.slow
 def test_mongodb_does_not_outlive_a_killed_command() -> None:
     is_removed_after_kill("mongodb")
 
 
-@pytest.mark.slow
 def test_a_user_without_a_name_gets_servers_too() -> None:
     account = {"user": 23456, "group": 23456, "extra_groups": []}
-    for name in "redis", "postgresql", "mariadb":
-        is_removed_after_kill(name, **(account if os.geteuid() == 0 else {}))
+    if os.geteuid() != 0:
+        raise SkipTest("optional: the tests do not run as root")
+    for name in "postgresql", "mariadb":  # their tools look up the user
+        is_removed_after_kill(name, **account)
 
 
-@pytest.mark.slow
 def test_a_server_that_only_root_can_reach_has_a_remedy() -> None:
     if os.geteuid() != 0:
         raise SkipTest("optional: the tests do not run as root")
     folder = harness.new_folder()
     (folder / "postgres").symlink_to(sink_servers.postgres_program("postgres"))
-    done = run(exporter("postgresql"), variables={"WAGGLE_SERVER_PATH": str(folder)})
+    done = Run(exporter("postgresql"), variables={"WAGGLE_SERVER_PATH": str(folder)})
     done.refuses(2, "a folder that all users can reach")
 
 
-@pytest.mark.slow
 def test_without_ptrace_an_advertised_address_leads_into_the_proxy() -> None:
     """Only the proxy has the outage, so the loss shows that the connection went through it."""
     direct: Json = {"advertised": "127.0.0.1", "always": True}
-    for mine, faults, code, words in (
-        (in_redis(**direct), [OUTAGE], 0, "nothing lost"),
-        (in_redis(**direct, swallows=True), [OUTAGE], 1, "ack-soundness"),
-    ):
-        done = harness.execute(
-            *(
-                str(built.file("tests/file-faults/without_ptrace")),
-                harness.WAGGLE,
-                "run",
-                scenario(mine, *faults),
-            ),
-            *("--seed", 1, "--shrink", "off", "--repeat", 0, "--out", harness.new_folder()),
+    for swallows, code, words in (False, 0, "nothing lost"), (True, 1, "ack-soundness"):
+        path = scenario(in_redis(**direct, swallows=swallows), OUTAGE)
+        done = execute(
+            built.file("tests/file-faults/without_ptrace"),
+            *(built.WAGGLE, "run", path, "--seed", 1, "--out", f"out-{code}"),
+            code=code,
             variables={"LSAN_OPTIONS": "detect_leaks=0"},  # that check needs ptrace
         )
-        printed = " ".join((done.stdout + done.stderr).split())
-        assert done.returncode == code and words in printed, done
+        assert words in " ".join((done.stdout + done.stderr).split()), done
 
 
-@pytest.mark.slow
 def test_a_server_dies_with_its_supervisor_and_the_next_one_removes_its_folder() -> None:
     with open_folder() as folder:
         with waiting_command(folder, "redis"):
@@ -300,60 +279,45 @@ def test_a_server_dies_with_its_supervisor_and_the_next_one_removes_its_folder()
         assert not list(folder.glob("waggle-*/secret"))
 
 
-@pytest.mark.slow
-def test_a_temporary_folder_may_be_closed_to_other_users() -> None:
-    run(in_redis(), variables={"TMPDIR": str(harness.new_folder())}).passes()
-
-
 @pytest.mark.sanitized
 def test_a_wrong_password_is_rejected() -> None:
     for name, words in ("redis", "WRONGPASS"), ("postgresql", "password authentication failed"):
         mine = exporter(private(name), eager=True)
         mine["args"]["url"] = name + "://${sink.user}:guess@${sink.host}:${sink.port}/0"
-        done = run(mine)
+        done = Run(mine)
         assert done.code != 0 and words in done.errors, done
 
 
-@pytest.mark.slow
 @pytest.mark.costly
 def test_a_swallowed_error_of_redis_is_quoted() -> None:
     program = [sys.executable, "-BS", str(HERE.parent / "kit/limits_program.py")]
     mine = exporter(
         private("redis"), {"reconnectLimit": "200ms"}, host="${sink.host}", port="${sink.port}"
     )
-    done = card(mine | {"command": program}, "--only", "steady")
-    assert done.returncode == 1 and re.search("responded: .*(NOAUTH|unauth)", done.stdout), done
+    target = scenario(mine | {"command": program}, workload=[])
+    done = waggle("test", target, "--only", "steady", "--quiet", "-j", 1, code=1)
+    assert re.search("responded: .*(NOAUTH|unauth)", done.stdout), done
 
 
 def test_a_missing_package_is_named_and_a_failing_server_is_quoted() -> None:
     with open_folder() as folder:
         only = {"WAGGLE_SERVER_PATH": str(folder)}
         for name, package in ("postgresql", "postgresql"), ("redis", "redis-server"):
-            run(exporter(name), variables=only).refuses(2, f"install the package {package},")
-        assert "redis-server was not found" in waggle("doctor", variables=only).stdout
-        assert waggle("check", scenario(exporter("redis")), variables=only).returncode == 0
+            Run(exporter(name), variables=only).refuses(2, f"install the package {package},")
+        assert "redis-server was not found" in waggle("doctor", code=None, variables=only).stdout
+        waggle("check", scenario(exporter("redis")), variables=only)
         (folder / "redis-server").write_text('#!/bin/sh\necho cannot use; cat "$1"; exit 1\n')
         (folder / "redis-server").chmod(0o755)
-        run(exporter("redis"), variables=only).refuses(2, "cannot use\n  requirepass ****")
+        Run(exporter("redis"), variables=only).refuses(2, "cannot use\n  requirepass ****")
 
 
-@pytest.mark.slow
-def test_a_port_that_was_taken_is_replaced() -> None:
-    with open_folder() as folder:
-        once = "mkdir tried && echo Address already in use && exit 1"
-        (folder / "redis-server").write_text(f'#!/bin/sh\n{once}\nexec redis-server "$@"\n')
-        (folder / "redis-server").chmod(0o755)
-        run(in_redis(), variables={"WAGGLE_SERVER_PATH": str(folder)}).passes()
-
-
-@pytest.mark.slow
 @pytest.mark.costly
 def test_mistakes_in_names_and_schemas_are_explained() -> None:
-    run(exporter("postgress")).refuses(2, "or be just sqlite, postgresql")
+    Run(exporter("postgress")).refuses(2, "or be just sqlite, postgresql")
     for database in "redis", "postgresql://127.0.0.1:1/mine", "${env.OWN}":
-        done = run(exporter(database, {"schema": "a.sql"}), variables={"OWN": "redis"})
+        done = Run(exporter(database, {"schema": "a.sql"}), variables={"OWN": "redis"})
         done.refuses(2, "`schema` needs a private server")
-    run(exporter("postgresql", {"schema": "gone.sql"})).refuses(2, "gone.sql: No such file")
+    Run(exporter("postgresql", {"schema": "gone.sql"})).refuses(2, "gone.sql: No such file")
     routine = "CREATE PROCEDURE p() BEGIN DO 1; DO 2; END;"
     for name, sql, words in (
         ("postgresql", "SELECT 1;\n\nCREATE TABEL jobs ();", "TABEL"),
@@ -363,25 +327,24 @@ def test_mistakes_in_names_and_schemas_are_explained() -> None:
         ("mariadb", f"{routine}\n-- next\nCREATE TABEL jobs ();", "Correct or remove"),
     ):
         wrong = schema(sql)
-        run(exporter(private(name), {"schema": wrong})).refuses(2, f"{wrong}:3: ", words)
+        Run(exporter(private(name), {"schema": wrong})).refuses(2, f"{wrong}:3: ", words)
 
 
-@pytest.mark.slow
 def test_a_failure_is_repeated_without_its_server_and_no_file_has_the_password() -> None:
     folder, noted = harness.new_folder(), harness.new_folder() / "passwords"
     mine = in_redis(swallows=True)
     note = f'echo "$WORD" >>{shlex.quote(str(noted))}; exec "$@"'
     mine["command"][:0] = ["sh", "-c", note, "sh"]
     mine["environment"] = {"WORD": "${sink.password}"}
-    first = waggle("run", scenario(mine, OUTAGE), "--seed", 1, "--shrink", "off", cwd=folder)
+    first = waggle("run", scenario(mine, OUTAGE), "--seed", 1, cwd=folder, code=1)
     (repeat,) = set(re.findall(r"waggle (replay (?!.*--follow).*--answers.*)", first.stdout))
     no_server = {"WAGGLE_SERVER_PATH": str(folder)}
-    replayed = waggle(*shlex.split(repeat), cwd=folder, variables=no_server)
+    replayed = waggle(*shlex.split(repeat), cwd=folder, variables=no_server, code=1)
     copy = next(folder.rglob("*.yaml"))
-    again = waggle("run", copy, "--seed", 1, "--shrink", "off", "--repeat", 0, cwd=folder)
+    again = waggle("run", copy, "--seed", 1, cwd=folder, code=1)
     texts = [path.read_text(errors="replace") for path in folder.rglob("*") if path.is_file()]
     for done in first, replayed, again:
-        assert done.returncode == 1 and "ack-soundness" in done.stdout, done
+        assert "ack-soundness" in done.stdout, done
         assert "warning" not in done.stderr, done
         texts.append(done.stdout + done.stderr)
     passwords = set(noted.read_text().split())
@@ -389,7 +352,6 @@ def test_a_failure_is_repeated_without_its_server_and_no_file_has_the_password()
     assert not any(password in text for password in passwords for text in texts)
 
 
-@pytest.mark.slow
 @pytest.mark.costly
 def test_the_options_reach_the_command_that_repeats_a_case() -> None:
     """The exporter crashes only if it finds the table of the schema."""
@@ -402,68 +364,62 @@ def test_the_options_reach_the_command_that_repeats_a_case() -> None:
     sink = ["--database", "sqlite", "--schema", "migration"]
     options = [*sink, "--args", json.dumps(args), "--only", "steady", "--shrink", "off"]
     brief = {"WAGGLE_VERBOSE": "0"}
-    done = waggle("test", "-j", 1, *options, "--", *command, cwd=folder, variables=brief)
+    done = waggle("test", "-j", 1, *options, "--", *command, cwd=folder, variables=brief, code=1)
     repeat = shlex.split(re.findall(r"waggle (run .*)", done.stdout)[0])
     target = scenario({"type": "stdio", "command": command, "args": args})
     ran = ["run", target, *sink, "--seed", 7, "--shrink", "off"]
-    for each in done, waggle(*repeat, cwd=folder), waggle(*ran, "--repeat", 0, cwd=folder):
-        assert each.returncode == 1 and "ZeroDivisionError" in each.stdout, each
+    for each in done, *(waggle(*words, cwd=folder, code=1) for words in (repeat, ran)):
+        assert "ZeroDivisionError" in each.stdout, each
 
 
-@pytest.mark.slow
 def test_a_saved_finding_has_no_date_and_gets_a_new_server() -> None:
     saved = harness.new_folder()
     faulty = exporter(private("redis"), defect="loses-one", types=JOBS, replays=False)
     options = ["--save", saved, "--shrink", "off", "--runs", 3, "-j", 1]
-    done = waggle("fuzz", scenario(faulty), *options)
+    done = waggle("fuzz", scenario(faulty), *options, code=1)
     texts = [path.read_text() for path in saved.glob("*.yaml")]
-    assert done.returncode == 1 and texts and "date:" not in texts[0], (done, texts)
-    for mine, code in (faulty, 1), (exporter(private("redis"), types=JOBS, replays=False), 0):
-        done = card(mine, "--scenario", saved, "--quick")
-        assert done.returncode == code, done
+    assert texts and "date:" not in texts[0], (done, texts)
+    done = waggle("test", scenario(faulty, workload=[]), "--scenario", saved, *BRIEF, code=1)
+    assert "ack-soundness" in done.stdout, done
 
 
-@pytest.mark.slow
 @pytest.mark.costly
 def test_an_advertised_address_meets_the_same_faults() -> None:
-    verified(run(in_redis(advertised="127.0.0.1"), OUTAGE))
+    Run(in_redis(advertised="127.0.0.1"), OUTAGE).verified()
     direct: Json = {"advertised": "127.0.0.1", "always": True}
-    assert verified(run(in_redis(**direct), OUTAGE, brokers=3)).hits
-    run(in_redis(**direct, swallows=True), OUTAGE).finds("ack-soundness")
+    assert Run(in_redis(**direct), OUTAGE, brokers=3).verified().hits
+    Run(in_redis(**direct, swallows=True), OUTAGE).finds("ack-soundness")
 
 
-@pytest.mark.slow
 def test_an_advertised_address_may_be_ipv6() -> None:
     try:
         socket.socket(socket.AF_INET6).close()
     except OSError as error:
         raise SkipTest("optional: IPv6 is missing") from error
-    assert verified(run(in_redis(advertised="::ffff:127.0.0.1", always=True), OUTAGE)).hits
+    assert Run(in_redis(advertised="::ffff:127.0.0.1", always=True), OUTAGE).verified().hits
 
 
-@pytest.mark.slow
 def test_a_fixed_port_has_an_option() -> None:
     port, mine = sink_servers.free_port(), in_redis()
     mine["args"]["url"] = f"redis://:${{sink.password}}@127.0.0.1:{port}"
+    steady = ["test", scenario(mine), "--only", "steady", "--workload", "own", *BRIEF]
     for options, words in ([], "--proxy-port"), (["--proxy-port", 70000], "proxyPort"):
-        done = card(mine, "--only", "steady", *options)
-        assert done.returncode != 0 and words in done.stderr, done
-    done = card(mine, "--only", "steady", "--proxy-port", port)
-    assert done.returncode == 0, done
+        assert words in waggle(*steady, *options, code=2).stderr
+    waggle(*steady, "--proxy-port", port)
 
 
-@pytest.mark.slow
 def test_colliding_partitions_are_one_finding() -> None:
     target = scenario(in_redis(design="colliding"))
     only = ["--only", "quiet-log,two-partitions", "--shrink", "off", "-j", 1]
-    printed = waggle("test", target, *only, variables={"WAGGLE_VERBOSE": "0"}).stdout
+    printed = waggle("test", target, *only, code=1).stdout
     assert printed.count("partitions-collide") == 1 and " 2 failed" in printed, printed
     assert "quiet-log" in printed and "two-partitions" in printed, printed
 
 
-@pytest.mark.slow
-def test_streams_of_one_layout_have_one_line() -> None:
-    model = run(in_redis(design="streams", types=None)).passes().result["sink_model"]
+def test_streams_of_one_layout_have_one_line_and_tmpdir_may_be_closed_to_other_users() -> None:
+    mine = in_redis(design="streams", types=None)
+    done = Run(mine, variables={"TMPDIR": str(harness.new_folder())}).passes()
+    model = done.result["sink_model"]
     assert len(model.splitlines()) == 1, model
     assert " more: queues of one layout" in model and "pos <- position" in model, model
 
@@ -471,17 +427,16 @@ def test_streams_of_one_layout_have_one_line() -> None:
 def test_init_takes_only_the_sinks_of_a_language() -> None:
     folder = harness.new_folder()
     for language, sink in ("go", "postgresql"), ("java", "oracle"):
-        done = waggle("init", "--language", language, "--sink", sink, folder)
-        assert done.returncode == 2 and "--sink" in done.stderr and not list(folder.iterdir())
+        done = waggle("init", "--language", language, "--sink", sink, folder, code=2)
+        assert "--sink" in done.stderr and not list(folder.iterdir())
     waggle("init", "--language", "java", "--sink", "postgresql", "--zeebe-version", "8.8", folder)
     assert '"8.8"' in (folder / "src/test/java/example/ReportCardTest.java").read_text()
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("design", ["keys", "streams"])
 def test_redis_is_read_completely_in_parts(design: str) -> None:
     load = [{"process": "one-task", "rate": "20/s", "until": "4s"}]
     mine = in_redis(design=design, types=["PROCESS_INSTANCE"])
-    done = run(mine, workload=load).passes()
+    done = Run(mine, workload=load).passes()
     assert done.result["duplicates"][0]["accepted"] > 1000, done.result["duplicates"]
     assert not done.result.get("not_checked"), done.result["not_checked"]

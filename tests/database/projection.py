@@ -5,7 +5,10 @@
 and `now` for the exporter's clock."""
 
 import to_database
-from to_database import dumps, loads, quote
+from to_database import quote
+
+# isort: split
+from lean import dumps, loads  # type: ignore
 
 to_database.SCHEMA = """
 SELECT pg_advisory_xact_lock(1);

@@ -7,13 +7,11 @@ advertised  a host; after a failure, it tries the port that the server advertise
 always      it writes only to that address
 swallows    a defect: it ignores a failure of that attempt"""
 
-import json
-import re
 import sys
 
 sys.path += [f"{sys.path[0]}/../{name}" for name in ("kit", "lib")]
 import host  # type: ignore
-from lean import Url  # type: ignore
+from lean import Url, dumps  # type: ignore
 from redis_client import Connection, command  # type: ignore
 
 TYPE_CHECKING = False  # each run starts this program several times, so it imports little
@@ -25,11 +23,11 @@ def write_for(design: str, record: dict[str, Any]) -> list[str]:
     if design == "colliding":  # a defect: partitions overwrite each other
         return ["HSET", "steps", str(record["position"]), f"{record['key']} {record['intent']}"]
     if design == "keys":
-        return ["SET", f"event:{record['partitionId']}:{record['position']}", json.dumps(record)]
+        return ["SET", f"event:{record['partitionId']}:{record['position']}", dumps(record)]
     if design == "streams":
         short = {name[:3]: record[name] for name in ("partitionId", "position", "key", "value")}
-        return ["XADD", f"events:{record['valueType']}", "*", "record", json.dumps(short)]
-    return ["HSET", "events", f"{record['partitionId']}-{record['position']}", json.dumps(record)]
+        return ["XADD", f"events:{record['valueType']}", "*", "record", dumps(short)]
+    return ["HSET", "events", f"{record['partitionId']}-{record['position']}", dumps(record)]
 
 
 class Client:
@@ -63,7 +61,7 @@ class Exporter:
         url = Url(self.args["url"])
         self.first = self.second = Client((url.host, url.port), url.password)
         if "advertised" in self.args:
-            (port,) = re.findall(r"tcp_port:(\d+)", self.first.ask("INFO", "server"))
+            port = self.first.ask("INFO", "server").split("tcp_port:")[1].split()[0]
             self.second = Client((self.args["advertised"], int(port)), url.password)
 
     def export(self, call: Any) -> None:

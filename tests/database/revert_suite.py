@@ -6,7 +6,8 @@ from subprocess import PIPE, Popen
 
 import built
 import pytest
-from tcp_runs import NAMES, harness, sink_servers  # type: ignore
+from commands import must
+from tcp_runs import NAMES, sink_servers  # type: ignore
 
 pytestmark = [pytest.mark.slow, pytest.mark.usefixtures("own_servers")]
 
@@ -55,7 +56,7 @@ def runs():
 
 def dump(name):
     url = f"postgresql://postgres@{sink_servers.postgres().address}/{name}"
-    text = harness.must(sink_servers.postgres_program("pg_dump"), "--create", url)
+    text = must(sink_servers.postgres_program("pg_dump"), "--create", url)
     return re.sub(r"\\(un)?restrict \w+", "", text)
 
 

@@ -11,22 +11,9 @@ import shlex
 
 import database_suite
 import pytest
-from database_suite import (  # type: ignore
-    DECIDED,
-    HERE,
-    card_of,
-    harness,
-    job_exporter,
-    postgres,
-    redis,
-    run,
-    scenario,
-    sink_servers,
-    statements,
-    stuck_waggle,
-    verified,
-    wait_until,
-)
+from commands import card, must
+from database_suite import DECIDED, HERE, job_exporter, postgres, redis, statements, stuck_waggle
+from tcp_runs import Run, scenario, sink_servers, wait_until
 
 # isort: split
 import redis_client  # type: ignore
@@ -49,7 +36,7 @@ def postgres_data(*poolers):
     """All roles and databases, and the settings that the next client gets on each way."""
     server = postgres().server
     login = ["-h", sink_servers.HOST, "-p", server.port, "-U", "postgres"]
-    dump = statements(harness.must(sink_servers.postgres_program("pg_dumpall"), *login))
+    dump = statements(must(sink_servers.postgres_program("pg_dumpall"), *login))
     ways = itertools.product((server, *poolers), ("shop", "postgres"))
     return dump + [way.query(SETTINGS + " ORDER BY 1, 2", "-d", name) for way, name in ways]
 
@@ -97,25 +84,21 @@ def from_manual(start):
 def test_postgres_statements_for_the_server_stop_the_run():
     with unchanged(postgres_data):
         own_setting = "ALTER DATABASE ${sink.database} SET jit=0"
-        verified(run(exporter(postgres().url, DECIDED, first=own_setting)))
-        for sql in (
-            "DROP DATABASE shop",
-            "ALTER SYSTEM SET work_mem = '1MB'",
-            "DO $$BEGIN EXECUTE 'CREATE ROLE intruder'; END$$",
-        ):
-            run(exporter(postgres().url, first=sql)).refuses(2, REACHES, "sink.proxy")
+        Run(exporter(postgres().small, first=own_setting)).verified()
+        drops = exporter(postgres().small, first="DROP DATABASE shop")  # test_scopes.c has others
+        Run(drops).refuses(2, REACHES, "sink.proxy")
 
 
 def test_pgbouncer_keeps_no_settings_and_no_orphans():
     pooler = sink_servers.pgbouncer(postgres().server)
     pooled = copy.copy(postgres())
-    pooled.url = behind(pooler)
+    pooled.small = behind(pooler, "small")
     with unchanged(postgres_data, pooler), stuck_waggle(pooled) as (_, living):
         with stuck_waggle(pooled) as (victim, orphan):
             victim.kill()
         claims = f"SELECT count(*) FROM pg_stat_activity WHERE application_name = '{orphan}'"
         wait_until(lambda: postgres().server.query(claims) == "0\n")
-        verified(run(exporter(pooled.url)))
+        Run(exporter(pooled.small)).verified()
         assert pooled.created() == {living}
 
 
@@ -127,7 +110,7 @@ def test_pgbouncer_that_leads_to_one_database_is_rejected():
             exporter(behind(pooler, "scratch"), {"disposable": True}),
             exporter(postgres().url, {"proxy": pooler.address}),
         ):
-            run(mine).refuses(2, "arrives in `shop`")
+            Run(mine).refuses(2, "arrives in `shop`")
 
 
 def test_objects_that_reach_other_data_are_left_out():
@@ -142,11 +125,12 @@ def test_objects_that_reach_other_data_are_left_out():
         CREATE TRIGGER noting AFTER INSERT ON audited FOR EACH ROW EXECUTE FUNCTION note()"""
     for needs_template in ("", "CREATE AGGREGATE total (int) (sfunc = int4pl, stype = int)"):
         with database(definitions, needs_template) as (url, _), unchanged(postgres_data):
-            done = verified(run(exporter(url, first="TABLE child")))
+            done = Run(exporter(url, first="TABLE child")).verified()
             assert "the copy lacks the view public.report" in done.errors, done.errors
             for sql in ("INSERT INTO audited VALUES (1)", "TABLE report"):
-                run(exporter(url, first=sql)).refuses(2, "needs what the copy lacks")
-            run(exporter(url, {"disposable": True})).refuses(2, "may reach other data")
+                Run(exporter(url, first=sql)).refuses(2, "needs what the copy lacks")
+            if not needs_template:  # a disposable database is not copied
+                Run(exporter(url, {"disposable": True})).refuses(2, "may reach other data")
 
 
 def test_objects_that_the_role_cannot_use_are_left_out():
@@ -154,21 +138,21 @@ def test_objects_that_the_role_cannot_use_are_left_out():
         CREATE SCHEMA hidden; CREATE TABLE hidden.pay (id serial); CREATE TABLE private (id serial);
         CREATE SEQUENCE numbers; CREATE TABLE "Wage" ()"""
     with database(definitions, user="guest") as (url, _):
-        done = verified(run(exporter(url)))
+        done = Run(exporter(url)).verified()
         for note in ("schema hidden", "table private", "extension pg_stat_statements"):
             assert f"the copy lacks the {note}, which the role" in done.errors, done.errors
-        run(exporter(url, first="TABLE hidden.pay")).refuses(2, "the schema hidden")
-        run(exporter(url, first='TABLE public."Wage"')).refuses(2, "needs what the copy lacks")
+        Run(exporter(url, first="TABLE hidden.pay")).refuses(2, "the schema hidden")
+        Run(exporter(url, first='TABLE public."Wage"')).refuses(2, "needs what the copy lacks")
 
 
-def test_sequences_and_large_objects_keep_their_values():
+def test_sequences_and_large_objects_keep_their_values(folder):
     definitions = """CREATE SEQUENCE restarted; ALTER SEQUENCE restarted RESTART WITH 100000;
         CREATE SEQUENCE used; SELECT setval('used', 7); SELECT lo_from_bytea(50000, 'a')"""
-    out = harness.new_folder() / "values"
+    out = folder / "values"
     query = "SELECT nextval('restarted'), nextval('used'), lo_get(50000)"
     look = shlex.join([*postgres().psql("NAME"), query]).replace("NAME", "${sink.database}")
     with database(definitions) as (url, name), postgres().visitor(name):
-        verified(run(exporter(url, {"clear": f"{look} > {shlex.quote(str(out))}"})))
+        Run(exporter(url, {"clear": f"{look} > {shlex.quote(str(out))}"})).verified()
     assert out.read_text() == "100000 8 \\x61\n"
 
 
@@ -177,10 +161,10 @@ def test_consent_covers_only_the_schemas_and_the_database_of_the_url():
     with database("CREATE TABLE theirs AS SELECT 1") as (url, _):
         with unchanged(postgres_data):
             for query in ("?currentSchema=test", "?options=-csearch_path%3Dtest"):
-                run(exporter(url + query, consent)).refuses(2, "does not name the schema `public`")
-        verified(run(exporter(url + "?currentSchema=public", consent)))
+                Run(exporter(url + query, consent)).refuses(2, "does not name the schema `public`")
+        Run(exporter(url + "?currentSchema=public", consent)).verified()
     with unchanged(redis_data):
-        verified(run(exporter(redis().url + "?db=3", consent)))
+        Run(exporter(redis().url + "?db=3", consent)).verified()
         redis().server.query("-n", "3", "FLUSHDB")
 
 
@@ -194,25 +178,25 @@ def test_only_a_clear_that_reaches_the_server_can_be_consent():
         unrelated = {"clear": "rm -f spool.txt"}
         lists = functools.partial(exporter, url, layout="records")
         with unchanged(postgres_data):
-            verified(run(exporter(url, unrelated)))
-            verified(run(exporter(url, related)))
-            run(exporter(without_copy, unrelated)).refuses(2, "sink.disposable")
-            run(lists(unrelated | {"contents": listing})).refuses(2, "sink.disposable")
-        verified(run(exporter(without_copy, related, layout="records")))
-        verified(run(lists(related | {"contents": listing})))
+            Run(exporter(url, unrelated)).verified()
+            Run(exporter(url, related)).verified()
+            Run(exporter(without_copy, unrelated)).refuses(2, "sink.disposable")
+            Run(lists(unrelated | {"contents": listing})).refuses(2, "sink.disposable")
+        Run(exporter(without_copy, related, layout="records")).verified()
+        Run(lists(related | {"contents": listing})).verified()
 
 
-def test_a_script_that_clear_calls_always_has_the_variables_of_a_run():
-    script = harness.new_folder() / "reset"
+def test_a_script_that_clear_calls_always_has_the_variables_of_a_run(folder):
+    script = folder / "reset"
     script.write_text('test -d "$WAGGLE_RUN_FOLDER" -a -n "$WAGGLE_RUN_ID"; echo $? >> "$0.log"')
-    verified(run(exporter(redis().url, {"clear": shlex.join(["sh", str(script)])})))
+    Run(exporter(redis().url, {"clear": shlex.join(["sh", str(script)])})).verified()
     assert set(script.with_suffix(".log").read_text().split()) == {"0"}
 
 
 def test_the_set_up_is_no_fault_of_the_exporter():
     drop = shlex.join([*postgres().server.client, "DROP DATABASE ${sink.database} WITH (FORCE)"])
-    run(exporter(postgres().url, {"clear": drop})).refuses(2, "removed by another client")
-    run(exporter(postgres().url, second="customers")).refuses(2, "uses a second database")
+    Run(exporter(postgres().url, {"clear": drop})).refuses(2, "removed by another client")
+    Run(exporter(postgres().small, second="customers")).refuses(2, "uses a second database")
 
 
 @pytest.mark.sanitized
@@ -229,7 +213,7 @@ def test_redis_commands_for_the_server_stop_the_run():
             ["EVAL", "pcall(redis.call, 'FLUSHALL')", "0"],
             ["EVAL", "redis.call(ARGV[1])", "0", "FLUSHALL"],
         ):
-            run(exporter(redis().url, first=command)).refuses(2, REACHES)
+            Run(exporter(redis().url, first=command)).refuses(2, REACHES)
 
 
 @pytest.mark.sanitized
@@ -239,9 +223,9 @@ def test_redis_runs_only_the_scripts_that_the_proxy_has_seen():
     known, cached = (redis().server.query("SCRIPT", "LOAD", x).strip() for x in (harmless, harmful))
     load = ["SCRIPT", "LOAD", harmless]
     with unchanged(redis_data):
-        verified(run(exporter(redis().url, first=load, second=["EVALSHA", known, "1", "k"])))
+        Run(exporter(redis().url, first=load, second=["EVALSHA", known, "1", "k"])).verified()
         sink = {"reconnectLimit": "100ms"}  # the exporter never stops failing
-        done = run(
+        done = Run(
             exporter(redis().url, sink, batch=1, first=load, second=["EVALSHA", cached, "0"])
         )
         assert "NOSCRIPT" in json.dumps(done.result), done
@@ -252,15 +236,15 @@ def test_redis_subscribers_get_no_simulated_records():
     with contextlib.closing(redis_client.Connection(address)) as subscriber:
         for channel in ("zeebe", "waggle:zeebe"):
             subscriber.exchange(redis_client.command("SUBSCRIBE", channel))
-        verified(run(exporter(redis().url, first=["PUBLISH", "zeebe", "record"])))
+        Run(exporter(redis().url, first=["PUBLISH", "zeebe", "record"])).verified()
         assert subscriber.read() == ["message", "waggle:zeebe", "record"]
 
 
 def test_the_restricted_accounts_of_the_manual_work():
     postgres().sql(from_manual("CREATE ROLE"))
     redis().server.query(*from_manual("ACL SETUSER").split())
-    verified(run(exporter(postgres().url.replace("postgres@", "waggle@"))))
-    verified(run(exporter(redis().url.replace("//", "//waggle:PASSWORD@"))))
+    Run(exporter(postgres().url.replace("postgres@", "waggle@"), DECIDED)).verified()
+    Run(exporter(redis().url.replace("//", "//waggle:PASSWORD@"))).verified()
 
 
 PUT = "CREATE FUNCTION put(sql text) RETURNS void LANGUAGE plpgsql AS 'BEGIN EXECUTE sql; END'"
@@ -270,10 +254,10 @@ def test_a_write_through_a_function_meets_the_faults_of_writes():
     deadlock = {"at": "2s", "fault": "db.error", "error": "deadlock", "times": 1}
     failover = {"at": "4s", "fault": "db.readOnly", "times": 1}
     with database(PUT) as (url, _):
-        done = run(database_suite.exporter(url, through="put"), deadlock, failover)
-        done.survives("db.error", 1).survives("db.readOnly", 1)
+        mine = database_suite.exporter(url, {"disposable": True}, through="put")
+        Run(mine, deadlock, failover).survives("db.error", 1).survives("db.readOnly", 1)
         defect = {"through": "put", "replays": False, "defect": "swallows-deadlocks"}
-        run(job_exporter(url, **defect), deadlock).finds("ack-soundness")
+        Run(job_exporter(url, {"disposable": True}, **defect), deadlock).finds("ack-soundness")
 
 
 @pytest.mark.campaign  # the fault point varies; CI has the previous test
@@ -281,5 +265,5 @@ def test_a_write_through_a_function_meets_the_faults_of_writes():
 def test_a_write_through_a_function_meets_a_failover_at_each_point():
     with database(PUT) as (url, _):
         target = scenario(database_suite.exporter(url, through="put"))
-        card = card_of(target, "--require-complete", "--only", "db-failover")
-        assert card.returncode == 0 and re.search(r"passed +db-failover", card.stdout), card.stdout
+        cases = card(target, "--require-complete", "--only", "db-failover", "-j", 1, code=0)
+        assert cases["db-failover"]["verdict"] == "passed", cases

@@ -9,7 +9,9 @@ from pathlib import Path
 import private_servers
 import pytest
 import sink_servers
-from harness import ONE_BROKER, WAGGLE, Run, must, new_folder, scenario
+from built import WAGGLE
+from commands import ONE_BROKER, must, write
+from harness import Run, new_folder, scenario
 
 pytestmark = pytest.mark.slow
 
@@ -23,7 +25,7 @@ PLACES += " WHERE schemaname !~ '^(pg_|information_schema)'"
 def folder_with(files):
     folder = new_folder()
     for name, text in files.items():
-        (folder / name).write_text(text)
+        write(folder / name, text)
     return folder
 
 
@@ -66,7 +68,7 @@ def run(database, schema, **variables):
     mine = {"id": "mine", "type": "stdio", "command": command, "args": args, "sink": sink}
     load = [{"process": "one-task", "rate": "2/s", "until": "2s"}]
     path = scenario(mine, cluster=ONE_BROKER, workload=load, verify="brief")
-    return Run(path, "--shrink", "off", "--repeat", 0, variables=variables)
+    return Run(path, variables=variables)
 
 
 def warnings_of(done):
@@ -85,15 +87,6 @@ def test_an_ordinary_dump_has_no_warning():
         assert server.query("SHOW statement_timeout") == "9s"
 
 
-def test_a_setting_of_another_database_is_left_out_and_named():
-    sql = f"{JOBS}\nALTER DATABASE reports SET default_transaction_read_only = on;"
-    with prepared(script(sql)) as server:
-        assert server.query("SHOW default_transaction_read_only") == "off"
-        server.warns_once_of_each(
-            "this ALTER DATABASE is skipped", "does not create the database reports"
-        )
-
-
 def test_the_path_with_the_tables_comes_first_and_all_else_is_named():
     sql = f"""CREATE SCHEMA zeebe; CREATE SCHEMA reports; {IN_ZEEBE}
         CREATE VIEW reports.jobs AS SELECT count(*) FROM zeebe.jobs;
@@ -102,8 +95,10 @@ def test_the_path_with_the_tables_comes_first_and_all_else_is_named():
         ALTER ROLE exporter SET statement_timeout = '1s'; ALTER ROLE exporter CONNECTION LIMIT 2;
         ALTER DATABASE waggle SET future_timeout = 1;
         ALTER SYSTEM SET lock_timeout = '1s'; ALTER TABLE zeebe.jobs ENABLE ROW LEVEL SECURITY;
-        CREATE SUBSCRIPTION feed CONNECTION 'password=hidden' PUBLICATION everything;"""
+        CREATE SUBSCRIPTION feed CONNECTION 'password=hidden' PUBLICATION everything;
+        ALTER DATABASE reports SET default_transaction_read_only = on;"""
     with prepared(script(sql)) as server:
+        assert server.query("SHOW default_transaction_read_only") == "off"
         assert server.query("SELECT count(state) FROM jobs") == "0"
         assert "hidden" not in server.notes
         server.warns_once_of_each(
@@ -114,6 +109,8 @@ def test_the_path_with_the_tables_comes_first_and_all_else_is_named():
             "ALTER SYSTEM has no effect on lock_timeout",
             "row security of jobs",
             "schema.sql:9: this CREATE SUBSCRIPTION is skipped",
+            "schema.sql:10: this ALTER DATABASE is skipped",
+            "does not create the database reports",
         )
 
 

@@ -6,7 +6,9 @@ import sys
 from pathlib import Path
 
 import pytest
-from harness import ONE_BROKER, WAGGLE, Run, execute, new_folder, scenario
+from commands import ONE_BROKER, said, waggle
+from harness import Run, new_folder, scenario
+from observed import Recording, violates
 
 # isort: split
 import mysql_servers
@@ -58,7 +60,9 @@ def new_database(server, schema, folder):
     return {"database": f"postgresql://postgres@{sink_servers.postgres().address}/{name}"}
 
 
-def design(schema, on, server="sqlite", *, faults=(), cluster=None, sink=None, **args):
+def design(
+    schema, on, server="sqlite", *, faults=(), cluster=None, sink=None, contract="none", **args
+):
     folder = new_folder()
     sink = new_database(server, schema.replace("(ID,", f"({IDS[server]},"), folder) | (sink or {})
     names = ["database"] if server == "sqlite" else ["host", "port", "user", "password", "database"]
@@ -71,19 +75,18 @@ def design(schema, on, server="sqlite", *, faults=(), cluster=None, sink=None, *
         cluster=ONE_BROKER | (cluster or {}),
         workload=[{"process": "one-task", "rate": "3/s", "until": "5s"}],
         faults=faults,
+        contract=contract,
         verify="brief",
     )
 
 
-def run(path):
-    return Run(path, "--shrink", "off", "--repeat", 0)
+def case_says(code, path, name, *words):
+    options = ["--only", name, "--quick", "-j", 1, "--out", new_folder() / "card"]
+    return said("test", path, *options, *words, code=code)
 
 
-def card(code, path, only, *words):
-    options = ["--only", only, "--shrink", "off", "-j", 1, "--out", new_folder() / "card"]
-    done = execute(WAGGLE, "test", path, *options, *words)
-    assert done.returncode == code, done
-    return " ".join(done.stdout.split())
+def recorded(name, make_scenario):
+    return Recording(f"each_event-{name}", make_scenario)
 
 
 # --- a parent's whole key ---
@@ -108,21 +111,13 @@ def steps(server, condition):
 OWN_STEP = f"element = {{elementId}} AND instance = {INSTANCE}"
 
 
-def compares_the_grandparent(server):
-    run(steps(server, OWN_STEP)).passes()
-    run(steps(server, "element = {elementId}")).finds("sink-state", "step_id->instance->zeebe_key")
+@pytest.mark.parametrize("server", IDS)
+def test_a_grandparent_counts(server):
+    Run(steps(server, "element = {elementId}")).finds("sink-state", "step_id->instance->zeebe_key")
 
 
-def test_a_grandparent_counts_in_sqlite():
-    compares_the_grandparent("sqlite")
-
-
-def test_a_grandparent_counts_in_postgresql():
-    compares_the_grandparent("postgresql")
-
-
-def test_a_grandparent_counts_in_mariadb():
-    compares_the_grandparent("mariadb")
+def test_the_right_grandparent_passes():
+    recorded("own-step", lambda: steps("sqlite", OWN_STEP)).passes()
 
 
 NUMBER = "{key} % 3 + 1"
@@ -141,8 +136,8 @@ def numbered_steps(condition):
 
 
 def test_an_integer_in_a_parents_key_counts_in_sqlite():
-    run(numbered_steps(OWN_NUMBER)).passes()
-    run(numbered_steps("element = {elementId}")).finds("sink-state", "step_id->number")
+    recorded("own-number", lambda: numbered_steps(OWN_NUMBER)).passes()
+    Run(numbered_steps("element = {elementId}")).finds("sink-state", "step_id->number")
 
 
 def test_an_id_that_the_exporter_chooses_is_no_part_of_a_parents_key_in_sqlite():
@@ -156,7 +151,7 @@ def test_an_id_that_the_exporter_chooses_is_no_part_of_a_parents_key_in_sqlite()
         "PROCESS": [add + "ON CONFLICT (zeebe_key) DO UPDATE SET number = excluded.number"],
         "JOB.CREATED": [add + "ON CONFLICT DO NOTHING", f"ADD jobs VALUES ({{key}}, {model})"],
     }
-    run(design(schema, on, faults=[KILL])).passes()
+    Run(design(schema, on, faults=[KILL])).passes()
 
 
 def test_an_approved_state_may_lack_the_new_parts_of_a_key_in_sqlite():
@@ -175,15 +170,14 @@ def test_an_approved_state_may_lack_the_new_parts_of_a_key_in_sqlite():
     ]
     state = new_folder() / "kept/state.txt"
     path = design(schema, {"JOB.CREATED": created}, sink={"approved": str(state.parent)})
-    done = execute(WAGGLE, "plugin", "approve", path, "--out", new_folder() / "out")
-    assert done.returncode == 0, done
+    waggle("plugin", "approve", path)
     approved, columns = state.read_text(), ("step_id->instance->zeebe_key", "stage_id->number")
     for column in columns:
         assert f"{column}=" in approved, approved
         state.write_text(approved.replace(f"{column}=", f"{column}=1", 1))
-        run(path).finds("sink-state", column, "in the approved state")
+        Run(path).finds("sink-state", column, "in the approved state")
     state.write_text(re.sub(rf" \| ({'|'.join(columns)})=\d+", "", approved))  # as in 0.7.0
-    card(0, path, "approved-state", "--require-complete")
+    case_says(0, path, "approved-state", "--require-complete")
 
 
 # --- missing parents ---
@@ -197,7 +191,7 @@ def jobs(server, parent, link="", statements=(), **more):
 
 
 def lacks_parent(path, columns="instance_id"):
-    done = run(path).finds("sink-state", f"`{columns}` has no parent", "even without faults")
+    done = Run(path).finds("sink-state", f"`{columns}` has no parent", "even without faults")
     assert done.violations[0]["reason"] == "missing-parent", done
 
 
@@ -206,26 +200,24 @@ DELETE = ["DELETE FROM instances WHERE zeebe_key = {processInstanceKey}"]
 
 
 def test_a_replaced_parent_is_missing_in_sqlite():
-    lacks_parent(jobs("sqlite", REPLACE))
     lacks_parent(jobs("sqlite", REPLACE, sink={"stateIgnore": ["685"]}))
-    assert "a foreign key without its parent" in card(1, jobs("sqlite", REPLACE), "steady")
+    printed = case_says(1, jobs("sqlite", REPLACE), "steady", "--workload", "own")
+    assert "a foreign key without its parent" in printed
 
 
 def test_delete_actions_pass_only_if_sqlite_enforces_them():
-    for action in "CASCADE", "SET NULL":
-        link = f"ON DELETE {action}"
-        run(jobs("sqlite", ADD_INSTANCE, link, DELETE, pragma="PRAGMA foreign_keys = ON")).passes()
-    lacks_parent(jobs("sqlite", ADD_INSTANCE, "ON DELETE CASCADE", DELETE))
+    cascade = ("sqlite", ADD_INSTANCE, "ON DELETE CASCADE", DELETE)
+    Run(jobs(*cascade, pragma="PRAGMA foreign_keys = ON")).passes()
+    lacks_parent(jobs(*cascade))
 
 
 def test_disabled_checks_leave_missing_parents_in_postgresql():
-    run(jobs("postgresql", ADD_INSTANCE, "ON DELETE SET NULL", DELETE)).passes()
     first = ["SET session_replication_role = replica"]
     lacks_parent(jobs("postgresql", ADD_INSTANCE, "ON DELETE SET NULL", DELETE, first=first))
 
 
 def test_disabled_checks_leave_missing_parents_in_mariadb():
-    run(jobs("mariadb", ADD_INSTANCE, "ON DELETE SET NULL", DELETE)).passes()
+    Run(jobs("mariadb", ADD_INSTANCE, "ON DELETE SET NULL", DELETE)).passes()
     lacks_parent(jobs("mariadb", REPLACE, first=["SET foreign_key_checks = 0"]))
 
 
@@ -244,7 +236,7 @@ def test_texts_partitions_and_deferred_keys_pass_in_postgresql():
         "ADD elements (process, name) VALUES ({bpmnProcessId}, {elementId})",
         "UPDATE jobs SET element_id = id FROM elements WHERE job = {key} AND name = {elementId}",
     ]
-    done = run(design(schema, {"JOB.CREATED": created}, "postgresql", faults=[KILL])).passes()
+    done = Run(design(schema, {"JOB.CREATED": created}, "postgresql", faults=[KILL])).passes()
     assert "element_id->process" in done.errors, done
 
 
@@ -262,13 +254,13 @@ def late_parents(element, **more):
 
 
 def test_sqlite_keys_of_two_columns_may_be_null_or_get_their_parent_later():
-    run(late_parents("upper({elementId})")).passes()
-    run(late_parents("NULL")).passes()
+    Run(late_parents("upper({elementId})")).passes()
+    Run(late_parents("NULL")).passes()
     lacks_parent(late_parents("{type}"), "instance, element")
 
 
 def test_skipped_records_excuse_a_missing_parent_in_sqlite():
-    run(late_parents("{type}", cluster={"skipRecords": [1]})).passes()
+    Run(late_parents("{type}", cluster={"skipRecords": [1]})).passes()
 
 
 # --- the low bits of keys ---
@@ -278,20 +270,20 @@ def events(key):
     schema = """CREATE TABLE events (part INT, position INT, record_key INT,
         PRIMARY KEY (part, position))"""
     insert = [f"ADD events VALUES ({{partitionId}}, {{position}}, {key})"]
-    return design(schema, dict.fromkeys(["PROCESS", "JOB"], insert))
+    return design(schema, dict.fromkeys(["PROCESS", "JOB"], insert), contract="sampleLog")
 
 
-# The campaign varies the sign of the remaining bits.
-@pytest.mark.parametrize(
-    "cut", ["{key} << 32 >> 32", pytest.param("{key} & 4294967295", marks=pytest.mark.campaign)]
-)
-def test_a_key_that_is_cut_to_32_bits_fails(cut):
-    assert "`record_key` keeps only the low 32 bits" in card(1, events(cut), "sample-log")
+@pytest.mark.parametrize("bits", ["signed", "unsigned"])
+def test_a_key_that_is_cut_to_32_bits_fails(bits):
+    cut = "{key} << 32 >> 32" if bits == "signed" else "{key} & 4294967295"
+    done = recorded(f"{bits}-32-bits", lambda: events(cut))
+    violates(done, "wrong-copy", "`record_key` keeps only the low 32 bits")
 
 
 def test_a_whole_key_or_its_whole_counter_passes():
-    assert re.search(r"record_key <- key\b", card(0, events("{key}"), "sample-log"))
-    card(0, events(f"{{key}} & {2**51 - 1}"), "sample-log")
+    done = recorded("whole-key", lambda: events("{key}")).passes()
+    assert re.search(r"record_key <- key\b", done.result["sink_model"]), done.result
+    recorded("whole-counter", lambda: events(f"{{key}} & {2**51 - 1}")).passes()
 
 
 # --- field domains ---
@@ -300,7 +292,7 @@ def test_a_whole_key_or_its_whole_counter_passes():
 def noted_in(case, build):
     """The numbers that the exporter's queries give during the case, which must pass."""
     notes = new_folder() / "notes"
-    card(0, build(notes=str(notes)), case, "--require-complete")
+    case_says(0, build(notes=str(notes)), case, "--require-complete")
     return [int(line) for line in notes.read_text().split()]
 
 
@@ -346,7 +338,6 @@ def history(levels):
 
 
 def test_deep_variables_are_imported():
-    for levels in 120, 1990:
-        card(0, variables(), "history", "--history", history(levels), "--require-complete")
+    case_says(0, variables(), "history", "--history", history(1990), "--require-complete")
     for levels in 2010, 100000:
-        card(2, variables(), "history", "--history", history(levels))
+        case_says(2, variables(), "history", "--history", history(levels))

@@ -3,7 +3,8 @@
 import json
 
 import pytest
-from harness import WAGGLE, execute, must, new_folder
+from commands import card_report, waggle
+from harness import new_folder
 
 pytestmark = pytest.mark.slow
 
@@ -30,7 +31,7 @@ def project(database, event, batch):
 
 def project_with(function, columns):
     folder = new_folder()
-    must(WAGGLE, "init", "--language", "python", "--sink", "sqlite", folder)
+    waggle("init", "--language", "python", "--sink", "sqlite", folder)
     (folder / "schema.sql").write_text(f"CREATE TABLE jobs (id INTEGER PRIMARY KEY, {columns});")
     source = (folder / "exporter.py").read_text()
     source = source.replace("project(database, event)", "project(database, event, batch)")
@@ -39,10 +40,7 @@ def project_with(function, columns):
     return folder
 
 
-def card(folder, cases, *options):
-    words = ("test", "scenario.yaml", "--only", cases, "-j", 1, "--shrink", "off", *options)
-    done = execute(WAGGLE, *words, "--format", "json", cwd=folder)
-    return done.returncode, json.loads(done.stdout)
+ONLY = ("scenario.yaml", "-j", 1, "--only")
 
 
 def counting(is_correct):
@@ -51,26 +49,26 @@ def counting(is_correct):
 
 def test_a_lost_count_is_a_gap_until_it_is_declared():
     folder = counting(is_correct=False)
-    code, result = card(folder, "sample-log,batch-ends")
+    result = card_report(*ONLY, "sample-log,batch-ends", cwd=folder, code=4)
     assert result["failed"] == 0 and "may be wrong" in result["headline"], result["headline"]
-    assert code == 4 and "`events` differs" in json.dumps(result["notices"]), result["summary"]
+    assert "`events` differs" in json.dumps(result["notices"]), result["summary"]
     scenario = folder / "scenario.yaml"
     declared = "schema.sql, stateIgnore: ['events=[^ ]*']"
     scenario.write_text(scenario.read_text().replace("schema.sql", declared))
-    code, result = card(folder, "sample-log,batch-ends", "--fail-on-warning")
-    assert code == 0, result["summary"]
+    card_report(*ONLY, "sample-log,batch-ends", "--fail-on-warning", cwd=folder, code=0)
 
 
 def test_a_correct_count_has_no_warning():
-    code, result = card(counting(is_correct=True), "sample-log,batch-ends", "--fail-on-warning")
-    assert code == 0, result["summary"]
+    folder = counting(is_correct=True)
+    card_report(*ONLY, "sample-log,batch-ends", "--fail-on-warning", cwd=folder, code=0)
 
 
 def test_a_case_whose_budget_is_spent_is_not_tested():
     columns = "type, element, process, queue, retries"
     folder = project_with(MARKED.format(marked=4), columns)
-    code, result = card(folder, "steady,odd-numbers", "--require-complete")
+    result = card_report(*ONLY, "steady,odd-numbers", "--require-complete", cwd=folder, code=1)
     odd = result["situations"][-1]
-    assert code == 1 and odd["verdict"] == "skipped" and "experiments" in odd["happened"], odd
-    code, result = card(project_with(MARKED.format(marked=3), columns), "odd-numbers")
-    assert code == 1 and "retries" in result["situations"][-1]["happened"], result["summary"]
+    assert odd["verdict"] == "skipped" and "experiments" in odd["happened"], odd
+    folder = project_with(MARKED.format(marked=3), columns)
+    result = card_report(*ONLY, "odd-numbers", cwd=folder, code=1)
+    assert "retries" in result["situations"][-1]["happened"], result["summary"]

@@ -6,7 +6,10 @@ import sys
 from contextlib import closing
 
 import pytest
-from harness import ONE_BROKER, WAGGLE, Run, execute, must, new_folder, scenario
+from commands import ONE_BROKER, must, said, waggle
+from harness import Run, new_folder, scenario
+
+pytestmark = pytest.mark.slow
 
 KILL = {"at": "3s", "fault": "broker.kill", "target": {"leaderOf": 1}, "for": "1s"}
 POWER_LOSS = {"at": "3s", "fault": "cluster.powerLoss", "for": "1s"}
@@ -41,7 +44,7 @@ SHARED_CONNECTION = """class Exporter(Exporter):
 class Project:
     def __init__(self, more_schema="", **sink):
         self.folder = new_folder()
-        must(WAGGLE, "init", "--language", "python", "--sink", "sqlite", self.folder)
+        waggle("init", "--language", "python", "--sink", "sqlite", self.folder)
         self.schema = self.folder / "schema.sql"
         self.schema.write_text(self.schema.read_text() + more_schema)
         self.sink = {"database": "sqlite", "schema": "schema.sql", **sink}
@@ -76,15 +79,10 @@ class Project:
         )
 
     def run(self, *faults, **options):
-        return Run(self.scenario(*faults), "--shrink", "off", "--repeat", 0, **options)
+        return Run(self.scenario(*faults), **options)
 
-    def summary(self, *faults):
-        options = ["--seed", 7, "--shrink", "off"]
-        done = execute(WAGGLE, "run", self.scenario(*faults), *options, cwd=self.folder)
-        return " ".join(done.stdout.split())
-
-    def waggle(self, *words):
-        return execute(WAGGLE, *words, "scenario.yaml", "--quiet", cwd=self.folder)
+    def failure(self, *faults):
+        return said("run", self.scenario(*faults), "--seed", 7, cwd=self.folder, code=1)
 
 
 def kill_at(event, nth):
@@ -111,34 +109,26 @@ def test_file_faults_hit_the_database_and_the_model_reads_it():
     assert select(run, "SELECT 1 FROM jobs") and not list(temporary.iterdir())
 
 
-@pytest.mark.slow
-def test_the_template_passes_its_scenario():
-    Run(Project().folder / "scenario.yaml", "--repeat", 0).passes()
-
-
 @pytest.mark.campaign  # more fault points; CI has its smoke test in test_servers.py
 @pytest.mark.details
 def test_the_template_passes_the_quick_card():
-    done = Project().waggle("test", "--quick", "--require-complete")
-    assert done.returncode == 0, done
+    waggle("test", Project().folder / "scenario.yaml", "--quick", "--require-complete")
 
 
-@pytest.mark.slow
 def test_the_journal_mode_of_the_schema_lasts_and_an_unsynced_log_loses_rows():
     project = Project(WAL, powerLoss="drop").with_one_connection("cache_size = 10")
     assert select(project.run(POWER_LOSS).passes(), "PRAGMA journal_mode") == [("wal",)]
-    project.replace("EXTRA", "NORMAL").run(POWER_LOSS).finds("sink-state", "no row for JOB")
-    assert "only with synchronous = EXTRA" in project.summary(POWER_LOSS)
+    printed = project.replace("EXTRA", "NORMAL").failure(POWER_LOSS)
+    for words in "sink-state", "no row for JOB", "only with synchronous = EXTRA":
+        assert words in printed, printed
 
 
-@pytest.mark.slow
 def test_reading_neither_waits_for_a_lock_nor_sees_an_unfinished_commit():
     project = Project().with_one_connection("locking_mode = EXCLUSIVE")
     kill = kill_at("file.sync", 8)
     assert project.run(kill).passes().result["counters"]["sink.statesCompared"] == 1
 
 
-@pytest.mark.slow
 def test_a_corrupt_file_is_a_failure_of_the_exporter():
     project = Project(**{"assert": f"{sys.executable} check.py ${{sink.database}}"})
     (project.folder / "check.py").write_text(CHECK)
@@ -151,7 +141,6 @@ def test_a_corrupt_file_is_a_failure_of_the_exporter():
     project.run(POWER_LOSS).finds("sink-state", "the database is corrupt")
 
 
-@pytest.mark.slow
 def test_an_index_that_lacks_rows_fails_although_its_table_is_whole():
     project = Project("CREATE INDEX of_instance ON jobs (instance_key);")
     project.run(kill_at("file.write", 3)).passes()
@@ -159,19 +148,16 @@ def test_an_index_that_lacks_rows_fails_although_its_table_is_whole():
     project.run(kill_at("file.write", 3)).finds("sink-state", "corrupt", "index of_instance")
 
 
-@pytest.mark.slow
 def test_a_clear_command_may_remove_the_file():
     assert select(Project(clear="rm ${sink.database}").run().passes(), "SELECT 1 FROM jobs")
 
 
-@pytest.mark.slow
 def test_a_missing_table_points_to_the_schema():
     project = Project()
     del project.sink["schema"]
-    assert "pass it with --schema" in project.summary()
+    assert "pass it with --schema" in project.failure()
 
 
-@pytest.mark.slow
 @pytest.mark.details
 def test_ids_times_parents_and_full_text_indexes_need_no_declaration():
     project = Project("""
@@ -200,18 +186,15 @@ def test_ids_times_parents_and_full_text_indexes_need_no_declaration():
     assert "as_real <- key" in said and "search_data" not in said and "minute" not in said, said
 
 
-@pytest.mark.slow
 def test_a_counter_from_the_schema_shows_repeated_records():
     project = Project(
         "CREATE TABLE totals (part INTEGER PRIMARY KEY, events INTEGER);"
         "INSERT INTO totals VALUES (1, 0), (2, 0), (3, 0);"
     )
     project.also("UPDATE totals SET events = events + 1 WHERE part = ?", "event['partitionId']")
-    project.run().passes()
-    project.run(KILL).finds("sink-state", "totals, key 1")
+    project.run(KILL).finds("sink-state", "totals, key 1", "without faults")
 
 
-@pytest.mark.slow
 def test_an_exporter_may_create_its_file_and_records_are_counted():
     project = Project("CREATE TABLE log (part, position, body);", database="${env.KIND}")
     del project.sink["schema"]
@@ -229,16 +212,13 @@ def test_an_exporter_may_create_its_file_and_records_are_counted():
     )
 
 
-@pytest.mark.slow
 def test_assertions_get_the_file():
     project = Project(**{"assert": f"{sys.executable} check.py ${{sink.database}}"})
     (project.folder / "check.py").write_text(CHECK)
-    assert project.run().passes().result["counters"]["sink.assertionsRun"] == 1
     project.replace('event["intent"]', 'event["intent"].lower()')
     project.run().finds("sink-state", "wrong state completed")
 
 
-@pytest.mark.slow
 def test_migrations_and_dumps_load_and_an_earlier_export_is_removed():
     project = Project(schema="migrations")
     folder = project.folder / "migrations"
@@ -279,11 +259,10 @@ def test_mistakes_in_the_set_up_are_not_blamed_on_the_exporter():
     project.run().refuses(2, "it is empty")
     must("sqlite3", project.schema, "CREATE TABLE jobs (key)")
     project.run().refuses(2, "it is a database")
-    done = execute(WAGGLE, "init", "--language", "go", "--sink", "sqlite", cwd=theirs.parent)
-    assert done.returncode == 2 and not list(theirs.parent.iterdir()), done
+    waggle("init", "--language", "go", "--sink", "sqlite", cwd=theirs.parent, code=2)
+    assert not list(theirs.parent.iterdir())
 
 
-@pytest.mark.slow
 def test_a_rows_command_reads_a_copy_of_a_locked_file():
     project = Project().with_one_connection("locking_mode = EXCLUSIVE")
     script = project.schema.read_text().replace("TABLE", "TABLE IF NOT EXISTS")

@@ -35,7 +35,7 @@ def peak_and_size(seconds):
 
 
 def test_memory_grows_by_at_most_three_times_the_database():
-    flags = ["-shared", "-fPIC", f"-I{built.ROOT}/engine/include"]
+    flags = ["-shared", "-fPIC", "-O1", f"-I{built.ROOT}/engine/include"]
     must("cc", *flags, TEMPLATE / "exporter.c", "-lsqlite3", "-o", "libmine.so")
     (small_peak, small), (large_peak, large) = peak_and_size(2), peak_and_size(80)
     assert large - small > 12 << 20

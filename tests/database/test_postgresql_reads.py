@@ -19,7 +19,7 @@ def test_the_plan_is_reused_but_never_left_in_a_pooled_session(through_a_pooler)
     server.query("SELECT pg_stat_statements_reset()")
     entrance = sink_servers.pgbouncer(server) if through_a_pooler else server
     url = f"postgresql://postgres@{entrance.address}/pooled_{through_a_pooler}".lower()
-    Run(database_suite.exporter(url, types=["JOB"]), options=["--repeat", 0]).passes()
+    Run(database_suite.exporter(url, types=["JOB"])).passes()
     plans, calls, prepared = map(int, server.query(COUNTS).split())
     if through_a_pooler:
         assert calls > 0 and prepared == 0

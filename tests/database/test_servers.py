@@ -1,6 +1,7 @@
 """For each driver, with the real server: a correct exporter passes, and a defect fails.
 
-Those for Kafka are in tcp/kafka_database_suite.py, because its broker is slow to start."""
+Those for Kafka are in tcp/kafka_database_suite.py, because its broker is slow to start. The defect
+for Redis is in database_suite.py."""
 
 import database_suite
 import mongodb_database_suite
@@ -8,7 +9,7 @@ import mysql_exporters
 import pytest
 import sqlite_suite
 from cards import SMOKE_TYPES, assert_smoke_test_passes, loses_records, run_card
-from tcp_runs import NAMES, Run, scenario
+from tcp_runs import NAMES, scenario
 
 pytestmark = pytest.mark.slow
 JOBS = ["JOB"]  # few records are cheaper to check
@@ -61,10 +62,6 @@ def test_a_swallowed_deadlock_loses_records_in_postgresql(in_postgresql):
     loses_records(in_postgresql(defect="swallows-deadlocks", replays=False, types=JOBS), "deadlock")
 
 
-def test_a_skipped_record_is_missing_in_redis(in_redis):
-    Run(in_redis(defect="loses-one", types=JOBS), options=["--repeat", 0]).finds("ack-soundness")
-
-
 def test_repeating_only_the_statement_after_a_deadlock_loses_records_in_mariadb(in_mariadb):
     second_write = {"event": "db.write", "nth": 2}
     mine = in_mariadb(bug="repeats-statement", rows=1, types=JOBS)
@@ -80,6 +77,7 @@ def test_a_dropped_batch_is_missing_in_sqlite():
     project.run(sqlite_suite.FULL_DISK).finds("sink-state", "jobs")
 
 
+@pytest.mark.campaign  # the client varies; CI has the row sink-down-for-long
 def test_a_long_outage_is_tested_with_pymysql(in_mariadb):
     result = run_card(scenario(in_mariadb(types=JOBS)), "-j", 1, only=["sink-down-for-long"])
     assert result["sink-down-for-long"]["verdict"] == "passed", result

@@ -22,8 +22,9 @@ If the database is behind, as after a failover, it requests a replay. Args:
 import os
 import sys
 
-sys.path.append(f"{sys.path[0]}/../lib")
-from lean import Stream, Url, dumps, loads  # type: ignore
+sys.path += [f"{sys.path[0]}/../{name}" for name in ("kit", "lib")]
+import host  # type: ignore
+from lean import Stream, Url, dumps  # type: ignore
 
 TYPE_CHECKING = False  # each run starts this program several times, so it imports little
 if TYPE_CHECKING:
@@ -302,13 +303,15 @@ class Exporter:
 
 def main() -> None:
     exporters: dict[int, Exporter] = {}
-    for line in sys.stdin:
-        call = loads(line)
-        answer = {"call": call["call"]}
+
+    def respond(call: Json) -> Json:
+        members = {}
         if call["do"] == "configure":
             exporters[call["instance"]] = Exporter(call["args"], call["partition"])
-            answer["features"] = ["instances", "purge"]
-        print(dumps(answer | exporters[call["instance"]].answer(call)), flush=True)
+            members = {"features": ["instances", "purge"]}
+        return members | exporters[call["instance"]].answer(call)
+
+    host.serve_calls(respond)
 
 
 if __name__ == "__main__":

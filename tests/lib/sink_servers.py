@@ -173,7 +173,8 @@ def postgres(*settings: str) -> Server:
 
     Example: `postgres().query("SELECT 1, 2")` returns the line "1 2"."""
     folder = _folder_from(_initdb)
-    usual = (f"listen_addresses={HOST}", "unix_socket_directories=", "fsync=off", "autovacuum=off")
+    usual = [f"listen_addresses={HOST}", "unix_socket_directories=", "fsync=off", "autovacuum=off"]
+    usual += ["wal_level=minimal", "max_wal_senders=0", "full_page_writes=off"]  # cheaper copies
     options = [f"--{setting}" for setting in (*usual, *settings)]
     program = [postgres_program("postgres"), "-D", "data", *options]
     port = _start(folder, lambda port: [*program, "-p", str(port)], "ready to accept connections")

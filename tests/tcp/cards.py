@@ -24,7 +24,7 @@ def run_card(path, *options, only=(), secret=None):
     options += () if "--shrink" in options else ("--shrink", "off")
     options += ("--only", ",".join(only)) if only else ()
     usual = ["--quiet", "--format", "json", "--out", harness.new_folder() / "out"]
-    done = harness.execute(harness.WAGGLE, "test", path, *usual, *options)
+    done = commands.waggle("test", path, *usual, *options, code=None)
     assert done.stdout, done.stderr
     assert not secret or secret not in done.stdout + done.stderr
     results = commands.cases_of(json.loads(done.stdout))
@@ -42,7 +42,7 @@ def assert_smoke_test_passes(path):
 
 def loses_records(exporter, error, **trigger):
     fault = {"fault": "db.error", "error": error, "times": 1, **(trigger or {"at": "2s"})}
-    done = Run(exporter, fault, options=["--repeat", 0]).finds("ack-soundness")
+    done = Run(exporter, fault).finds("ack-soundness")
     assert done.count("fault.effect.db.error") > 0, done.result["counters"]
 
 

@@ -5,14 +5,16 @@ import json
 import shlex
 import sys
 
+import cases
 import pytest
+from commands import card
 from tcp_runs import HERE, NAMES, Run, harness, once, scenario, sink_servers
 
 # isort: split
 from java_tools import host, javac  # type: ignore
 
-pytestmark = pytest.mark.usefixtures("own_servers")
-ONCE = {"options": ["--repeat", 0]}
+pytestmark = [pytest.mark.slow, pytest.mark.usefixtures("own_servers")]
+BRIEF = ("--quick", "-j", 1, "--only")
 SILENCES = ("tcp.stall", "tcp.halfOpen")
 STOP = {"at": "3s", "fault": "broker.stop", "target": "all", "for": "1s"}
 
@@ -41,18 +43,10 @@ def java(**args):
     return {"className": "example.WaitingExporter", "classPath": [classes()]} | in_redis(args)
 
 
-def card(exporter, names):
-    path = scenario(exporter)
-    options = ["--only", names, "--quick", "--format", "json", "--out", f"{path}.card"]
-    options += ["-j", 1, "--no-code-coverage"]
-    done = harness.execute(harness.WAGGLE, "test", path, *options)
-    return {mark["name"]: mark for mark in json.loads(done.stdout)["situations"]}
-
-
 def skipped_in(waits, **keys):
     notes = harness.new_folder() / "notes"
     exporter = python(timeout=60, waits=waits, notes=str(notes), server=sink_servers.redis().port)
-    Run(exporter | keys, once("tcp.reset", 3), **ONCE).passes()
+    Run(exporter | keys, once("tcp.reset", 3)).passes()
     found = dict(map(json.loads, notes.read_text().splitlines()))
     assert list(found) == waits, found
     return found
@@ -63,7 +57,6 @@ def test_each_kind_of_sleep_is_skipped():
     assert all(0 < seconds < 103 for seconds in found.values()), found
 
 
-@pytest.mark.slow
 def test_nothing_is_skipped_where_that_is_unsafe():
     hazards = ["slow query", "rest of a pipeline", "other server", "busy thread", "child"]
     found = skipped_in([*hazards, "unknown wait", "sleep"])
@@ -72,38 +65,34 @@ def test_nothing_is_skipped_where_that_is_unsafe():
     assert all(abs(seconds) < 0.1 for seconds in found.values()), found
 
 
-@pytest.mark.slow
 def test_a_long_timeout_passes_unless_the_limit_is_lower():
     for fault in SILENCES:
-        Run(python(timeout=300), once(fault, 3), **ONCE).survives(fault, 1).replays()
+        Run(python(timeout=300), once(fault, 3)).survives(fault, 1).replays()
     strict = python(timeout=60)
     strict["sink"]["stallLimit"] = "10s"
-    patient = Run(python(timeout=900), once("tcp.stall", 3), **ONCE).finds("liveness")
+    patient = Run(python(timeout=900), once("tcp.stall", 3)).finds("liveness")
     assert "above sink.stallLimit" in str(patient.result["not_checked"]), patient
-    Run(strict, once("tcp.stall", 3), **ONCE).finds("liveness", "for 10 s by its own clock")
+    Run(strict, once("tcp.stall", 3)).finds("liveness", "for 10 s by its own clock")
 
 
-@pytest.mark.slow
 def test_a_missing_timeout_is_reported_with_the_stack():
-    run = Run(python(), once("tcp.halfOpen", 3), **ONCE)
+    run = Run(python(), once("tcp.halfOpen", 3))
     run.finds("liveness", "600 s", "readinto(socket.py:", "< store(waiting_exporter.py:").replays()
     assert "in store" in (run.left / "exporters.txt").read_text()
 
 
-@pytest.mark.slow
 def test_keep_alive_ends_only_a_dead_connection():
-    Run(python(keep_alive=1), once("tcp.halfOpen", 3), **ONCE).survives("tcp.halfOpen", 1)
-    run = Run(python(keep_alive=1), once("tcp.stall", 3), **ONCE).finds("liveness").replays()
+    Run(python(keep_alive=1), once("tcp.halfOpen", 3)).survives("tcp.halfOpen", 1)
+    run = Run(python(keep_alive=1), once("tcp.stall", 3)).finds("liveness").replays()
     assert "keep-alive" in str(run.result["not_checked"]), run.result["not_checked"]
 
 
-@pytest.mark.slow
 def test_close_may_be_slow_but_must_not_hang():
-    Run(python(close_takes=120), STOP, close="check", **ONCE).passes()
-    Run(python(close_takes=700), STOP, close="check", **ONCE).finds(
+    Run(python(close_takes=120), STOP, close="check").passes()
+    Run(python(close_takes=700), STOP, close="check").finds(
         "plugin-contract", "had not returned from close", "wait(threading.py:"
     ).replays()
-    Run(python(close_takes=None), STOP, **ONCE).finds("plugin-hang", "waiting_exporter.py:")
+    Run(python(close_takes=None), STOP).finds("plugin-hang", "waiting_exporter.py:")
 
 
 @pytest.mark.campaign  # the language varies; CI has the same verdicts for Python, above
@@ -115,28 +104,29 @@ def test_java_cards():
         ({"timeoutSeconds": 900}, ["skipped", "skipped"]),
         ({}, ["failed", "failed"]),
     ]:
-        marks = card(java(**args), "each-stall,each-half-open")
+        marks = card(
+            scenario(java(**args)), *BRIEF, "each-stall,each-half-open", "--out", next(NAMES)
+        )
         found = [marks[name]["verdict"] for name in ("each-stall", "each-half-open")]
         assert found == verdicts, marks
     assert "WaitingExporter.store(WaitingExporter.java:" in marks["each-stall"]["happened"], marks
 
 
-@pytest.mark.slow
 def test_the_stack_is_that_of_the_virtual_thread_that_waits():
-    run = Run(java(inBackground=True, isVirtual=True), once("tcp.halfOpen", 3), **ONCE)
-    run.finds("liveness", "WaitingExporter.store(WaitingExporter.java:")
+    run = Run(java(inBackground=True, isVirtual=True), once("tcp.halfOpen", 3))
+    run.finds("liveness", "WaitingExporter.store(WaitingExporter.java:").replays()
 
 
-@pytest.mark.slow
 def test_java_in_a_background_thread():
     stall = {"at": "2s", "fault": "tcp.stall", "times": 1}
-    Run(java(inBackground=True, timeoutSeconds=120), stall, **ONCE).survives("tcp.stall", 1)
-    Run(java(inBackground=True), stall, **ONCE).finds("liveness", "WaitingExporter.store").replays()
+    Run(java(inBackground=True, timeoutSeconds=120), stall).survives("tcp.stall", 1)
+    if cases.CAMPAIGN:  # CI has this verdict with a virtual thread
+        Run(java(inBackground=True), stall).finds("liveness", "WaitingExporter.store").replays()
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("close", ["HANGS", "RETRIES"])
 @pytest.mark.costly
 def test_java_close_that_never_returns(close):
-    mark = card(java(timeoutSeconds=60, close=close), "close-with-sink-down").popitem()[1]
+    path = scenario(java(timeoutSeconds=60, close=close))
+    mark = card(path, *BRIEF, "close-with-sink-down")["close-with-sink-down"]
     assert mark["verdict"] == "failed" and "WaitingExporter.close" in mark["happened"], mark

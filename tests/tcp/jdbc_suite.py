@@ -1,11 +1,11 @@
 """The TCP proxy between PostgreSQL and a JAR that uses its JDBC driver."""
 
 import functools
-import json
 import shlex
 import shutil
 import zipfile
 
+import commands
 import pytest
 from tcp_runs import FAULTS, HERE, NAMES, Run, database, harness, once, postgres_sink, scenario
 
@@ -72,9 +72,7 @@ def card(bug, names):
     exporter = jdbc(bug, reconnectLimit="1s")
     exporter["sink"]["clear"] = shlex.join([*database().client, "TRUNCATE records"])
     path = scenario(exporter)
-    options = ["--only", names, "--format", "json", "--out", f"{path}.card"]
-    done = harness.execute(harness.WAGGLE, "test", path, *options)
-    return {mark["name"]: mark for mark in json.loads(done.stdout)["situations"]}
+    return commands.card(path, "--only", names, "--out", f"{path}.card")
 
 
 @pytest.mark.campaign  # the client varies; CI has the rows each-db-error and db-failover

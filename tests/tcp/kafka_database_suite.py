@@ -43,7 +43,7 @@ def write(topic, value, **settings):
 def run(topic, *faults, url=None, settings=None, library="librdkafka", types=JOBS, **sink):
     sink = {"database": url or f"kafka://{broker().address}/{topic}", "disposable": True, **sink}
     program = exporter(library, sink, topic, settings=UNHURRIED | (settings or {}), types=types)
-    return Run(program, *faults, options=["--repeat", 0])
+    return Run(program, *faults)
 
 
 def stores_each_record_once(done):
@@ -152,7 +152,7 @@ def run_command(*command):
         "environment": libraries(),
         "sink": {"database": f"kafka://{broker().address}/own-*", "disposable": True},
     }
-    return Run(program, options=["--repeat", 0, "--run-timeout", "5m"])
+    return Run(program, options=["--run-timeout", "5m"])
 
 
 @pytest.mark.campaign  # the client varies; CI has librdkafka in the next test

@@ -1,6 +1,7 @@
 """Each error that the proxy injects into Kafka, next to the real one: the client must report the
 same, and the topic must end up with the same records. The real errors need a cluster of two
-brokers, of which the second is paused."""
+brokers, of which the second is paused. Where a campaign shows that the real error has a fixed
+outcome, CI expects that outcome from the proxy, and needs no cluster."""
 
 import ast
 import contextlib
@@ -11,6 +12,7 @@ import socket
 import sys
 from pathlib import Path
 
+import cases
 import kafka_runs
 import pytest
 from kafka_attempts import Commit, Login, Write
@@ -22,6 +24,7 @@ pytestmark = [pytest.mark.slow, pytest.mark.usefixtures("own_servers")]
 BOTH = ("librdkafka", "kafka-python")
 SECOND_WRITE = {"after": {"event": "db.write", "nth": 2}, "times": 1}
 COMMIT = {"after": {"event": "db.commit"}, "times": 1}
+NOT_COORDINATOR = 16
 LIMITED_CLIENT = "127.0.0.2"  # the second broker accepts two connections from this address
 
 
@@ -101,7 +104,7 @@ def injected(kind, arguments, fault):
         "args": {"kind": kind, "arguments": [PROXY, *arguments], "out": str(out)},
         "sink": {"proxy": broker().address},
     }
-    run = Run(program, fault, options=["--repeat", 0], tolerate=[harness.UNSEEN]).passes()
+    run = Run(program, fault, tolerate=[harness.UNSEEN]).passes()
     assert run.count(f"fault.effect.{fault['fault']}") == 1, run.result["counters"]
     return ast.literal_eval(out.read_text())
 
@@ -177,15 +180,20 @@ def test_a_partition_has_moved():
     part.equals(first.values(part.topic), fault="db.error", error="partialBatch")
 
 
-def test_the_coordinator_has_moved():
+@pytest.mark.campaign  # the real counterpart of the next test
+def test_a_real_coordinator_has_moved():
     first, second = cluster()
     commit = Commit(first.address, first.new_topic())
     own, commit.socket = commit.socket, Login(second.address).socket
     error = commit.attempt()
     commit.socket = own
     commit.abort()
+    assert error == NOT_COORDINATOR
+
+
+def test_the_coordinator_has_moved():
     fault = COMMIT | {"fault": "db.readOnly"}
-    assert injected("FailedCommit", [broker().new_topic()], fault) == error == 16
+    assert injected("FailedCommit", [broker().new_topic()], fault) == NOT_COORDINATOR
 
 
 def through_proxy(server, library, port=None, **keys):
@@ -199,12 +207,14 @@ def not_checked(run):
     return {entry["check"]: entry["reason"] for entry in run.result.get("not_checked", [])}
 
 
+@pytest.mark.campaign  # the server varies; CI has a mock in own-storage/test_reach.py
 def test_several_brokers_are_reported():
-    run = Run(through_proxy(cluster()[0], "librdkafka"), options=["--repeat", 0])
+    run = Run(through_proxy(cluster()[0], "librdkafka"))
     assert run.code == 4 and "several servers" in not_checked(run)["tcp-faults"], run
 
 
-def test_a_disk_fails():
+@pytest.mark.campaign  # the real counterpart of the next test
+def test_a_real_disk_fails():
     """The broker cannot start a new segment. That also ends the use of the whole folder."""
     first = expendable_cluster()[0]
     write = RealWrite(first.new_topic([[1]], segment_ms=1), "kafka-python", server=first)
@@ -212,29 +222,39 @@ def test_a_disk_fails():
     moved = folder.rename(folder.with_name("moved"))
     write.fails_with("KafkaStorageError")
     log = b"".join(each.read_bytes() for each in moved.glob("*.log"))
-    stored = [word for word in ("first", "second") if word.encode() in log]
-    write.equals(stored, fault="db.error", error="diskFull")
+    assert b"first" in log and b"second" not in log
+
+
+def test_a_disk_fails():
+    topic, fault = broker().new_topic(), {"fault": "db.error", "error": "diskFull"}
+    got = injected("Write", [topic, "kafka-python", 1, {}], SECOND_WRITE | fault)
+    assert (got, broker().values(topic)) == (["KafkaStorageError"], ["first"])
+
+
+@pytest.mark.campaign  # the real counterpart of the next test
+def test_too_many_real_connections_and_a_real_shutdown():
+    limited = expendable_cluster()[1]
+    logins = [Login(limited.address, LIMITED_CLIENT)]
+    while logins[-1].attempt() != "closed":
+        assert len(logins) <= 2
+        logins.append(Login(limited.address, LIMITED_CLIENT))
+    os.kill(limited.pid, signal.SIGTERM)
+    wait_until(lambda: Path(f"/proc/{limited.pid}/stat").read_text().split()[2] == "Z")
+    assert logins[0].attempt() == "closed"
 
 
 def test_too_many_connections_and_a_shutdown():
-    limited = expendable_cluster()[1]
-    logins = [Login(limited.address, LIMITED_CLIENT)]
-    while (outcome := logins[-1].attempt()) == "open":
-        assert len(logins) <= 2
-        logins.append(Login(limited.address, LIMITED_CLIENT))
     fault = {"after": {"event": "db.connect"}, "fault": "db.overloaded", "times": 1}
-    assert injected("Login", [], fault) == outcome
-    os.kill(limited.pid, signal.SIGTERM)
-    wait_until(lambda: Path(f"/proc/{limited.pid}/stat").read_text().split()[2] == "Z")
+    assert injected("Login", [], fault) == "closed"
     fault = COMMIT | {"fault": "db.shutdown"}
-    assert injected("Commit", [broker().new_topic()], fault) == logins[0].attempt() == "closed"
+    assert injected("Commit", [broker().new_topic()], fault) == "closed"
 
 
 def test_an_idempotent_producer_stores_each_record_once_after_a_hidden_error():
-    for library in BOTH:
+    for library in BOTH if cases.CAMPAIGN else BOTH[:1]:
         fault = SECOND_WRITE | {"fault": "db.readOnly", "times": 3}
         program = through_proxy(broker(), library, settings=UNHURRIED)
-        run = Run(program, fault, options=["--repeat", 0])
+        run = Run(program, fault)
         row = run.survives("db.readOnly", 3).result["duplicates"][0]
         assert row["stored"] == row["accepted"] and not run.result.get("logs"), run.result
 
@@ -244,7 +264,7 @@ def test_a_producer_that_keeps_retrying_is_reported():
     fault = SECOND_WRITE | {"fault": "db.error", "error": "noReplicas"}
     program = through_proxy(broker(), "kafka-python", **keys)
     in_real_time = {"WAGGLE_CLOCK_JUMPS": "off"}
-    run = Run(program, fault, options=["--repeat", 0], variables=in_real_time)
+    run = Run(program, fault, variables=in_real_time)
     assert run.code == 4 and "delivery.timeout.ms" in not_checked(run)["db-faults"], run
 
 
@@ -256,7 +276,7 @@ def test_clock_jumps_outlast_a_production_timeout(library):
     keys = {"settings": {"delivery.timeout.ms": 120_000}, "sink": {"reconnectLimit": "3m"}}
     fault = SECOND_WRITE | {"fault": "db.error", "error": "noReplicas"}
     program = through_proxy(broker(), library, **keys)
-    Run(program, fault, options=["--repeat", 0]).survives("db.error")
+    Run(program, fault).survives("db.error")
 
 
 def test_sasl_passes_and_stays_out_of_reports():
@@ -264,7 +284,7 @@ def test_sasl_passes_and_stays_out_of_reports():
     login |= {"sasl.username": "me", "sasl.password": PASSWORD}
     program = through_proxy(broker(), "librdkafka", broker().sasl_port, settings=login)
     error = SECOND_WRITE | {"fault": "db.error", "error": "timeout"}
-    run = Run(program, once("tcp.reset", 3), error, options=["--repeat", 0]).survives("db.error", 1)
+    run = Run(program, once("tcp.reset", 3), error).survives("db.error", 1)
     assert run.count("fault.effect.tcp.reset") == 1 and PASSWORD[:8] not in str(run.hits), run.hits
 
 
@@ -273,5 +293,5 @@ def test_a_broker_that_advertises_proxy_port_still_works():
     sink = {"proxy": advertising_listener(), "proxyPort": advertised_port()}
     program = exporter("kafka-python", sink, "created-on-demand", settings=PATIENT)
     fault = SECOND_WRITE | {"fault": "db.error", "error": "timeout"}
-    run = Run(program, fault, options=["--repeat", 0], tolerate=[harness.UNSEEN]).passes()
+    run = Run(program, fault, tolerate=[harness.UNSEEN]).passes()
     assert run.count("fault.effect.db.error") == 1 and "tcp-faults" not in not_checked(run)

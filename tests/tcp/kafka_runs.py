@@ -4,10 +4,9 @@ import contextlib
 import functools
 import os
 import sys
-import time
 from dataclasses import dataclass
 
-from tcp_runs import HERE, NAMES, sink_servers
+from tcp_runs import HERE, NAMES, sink_servers, wait_until
 
 # isort: split
 import java_tools  # type: ignore
@@ -38,13 +37,6 @@ def libraries():
     folders = [str(python_packages.install(each)) for each in requirements]
     sys.path += folders
     return {"PYTHONPATH": os.pathsep.join(folders)}
-
-
-def wait_until(condition):
-    deadline = time.monotonic() + 120
-    while not condition():
-        assert time.monotonic() < deadline
-        time.sleep(0.05)
 
 
 @dataclass(frozen=True)

@@ -9,6 +9,7 @@ import sys
 import threading
 import time
 
+import cases
 import pytest
 from tcp_runs import HERE, Run, harness, once, sink_servers
 
@@ -20,6 +21,11 @@ pytestmark = [pytest.mark.slow, pytest.mark.usefixtures("own_servers")]
 server = mongodb_server.replica_set
 WRITES = ("insert", "update", "delete", "bulkWrite", "findAndModify")
 NOT_PRIMARY, SHUTDOWN, TIME_LIMIT, UNAVAILABLE = 10107, 11600, 50, 365
+
+
+def varied(everything, *in_ci):
+    """Each run loads PyMongo, so CI spreads the kinds of write over the errors."""
+    return everything if cases.CAMPAIGN else in_ci
 
 
 def admin(*words, **keys):
@@ -54,7 +60,7 @@ def start(script, fault, options, on=server):
         "args": {"url": url, "script": script, "out": str(out)},
         "sink": {"proxy": on().address},
     }
-    run = Run(exporter, fault, options=["--repeat", 0], tolerate=[harness.UNSEEN])
+    run = Run(exporter, fault, tolerate=[harness.UNSEEN])
     run.survives(fault["fault"], fault["times"])
     return run, ast.literal_eval(out.read_text())
 
@@ -146,7 +152,7 @@ def absent_replica():
 
 def test_a_former_primary_rejects_writes():
     """The driver tries a write twice, and then uses the same connection for the next one."""
-    for name in WRITES:
+    for name in varied(WRITES, "update", "delete"):
         times = 1 if name in ("delete", "bulkWrite") else 2  # `DeleteMany` is not retried
         fault = at("db.write", "db.readOnly", times=times)
         compare(f"single {name}", fail_command(name, NOT_PRIMARY), fault, "NotWritablePrimary")
@@ -182,7 +188,7 @@ def test_a_time_limit():
     def condition():
         return fail_point("maxTimeAlwaysTimeOut", "alwaysOn")
 
-    for name in (*WRITES, "find"):
+    for name in varied((*WRITES, "find"), "bulkWrite", "find"):
         fault = at("db.read" if name == "find" else "db.write", "timeout")
         compare(f"single {name}", condition, fault, TIME_LIMIT, "timeoutMS=60000")
 
@@ -199,13 +205,13 @@ def test_a_batch_succeeds_in_part():
         return fail_point(name, {"times": 1}, ns="d.c")
 
     admin("setParameter", temporarilyUnavailableMaxRetries=0)
-    for name in ("delete", "bulkWrite", "raw"):
-        for script in (f"single {name}", f"single {name}-unordered"):
-            expected = real(script, condition)
-            assert name == "raw" or expected[0][0]["items"] == [(1, UNAVAILABLE)], expected
-            got = injected(script, at("db.write", "partialBatch"))
-            got[1][0].remove({"_id": 2, "n": 2})  # the fail point acts only after the deletion
-            assert got == expected, f"{script}\n{got}\n{expected}"
+    names = [name + end for name in ("delete", "bulkWrite", "raw") for end in ("", "-unordered")]
+    for name in varied(names, "bulkWrite", "raw-unordered"):
+        expected = real(f"single {name}", condition)
+        assert "raw" in name or expected[0][0]["items"] == [(1, UNAVAILABLE)], expected
+        got = injected(f"single {name}", at("db.write", "partialBatch"))
+        got[1][0].remove({"_id": 2, "n": 2})  # the fail point acts only after the deletion
+        assert got == expected, f"{name}\n{got}\n{expected}"
 
 
 def test_inserts_and_updates_succeed_in_part():
@@ -218,7 +224,8 @@ def test_inserts_and_updates_succeed_in_part():
         yield
         server().admin.d.command("collMod", "c", validator={})
 
-    for name in ("insert", "insert-unordered", "update", "update-unordered"):
+    names = ("insert", "insert-unordered", "update", "update-unordered")
+    for name in varied(names, "insert", "update-unordered"):
         outcomes, documents = real(f"single {name}", condition)
         assert outcomes[0]["items"] == [(1, 121)], outcomes
         outcomes[0]["items"] = [(1, UNAVAILABLE)]
@@ -227,7 +234,9 @@ def test_inserts_and_updates_succeed_in_part():
 
 
 def test_an_unconfirmed_write_takes_effect():
-    faults = {f"last {name}": at("db.write", "unconfirmed") for name in WRITES}
+    faults = {
+        f"last {name}": at("db.write", "unconfirmed") for name in varied(WRITES, "findAndModify")
+    }
     for script, fault in (faults | {"transaction commit": at("db.commit", "unconfirmed")}).items():
         expected = real(script, absent_replica, "w=2&wtimeoutMS=20")
         got = injected(script, fault)
@@ -236,7 +245,8 @@ def test_an_unconfirmed_write_takes_effect():
 
 def test_shutdown():
     """A real shutdown would hide the documents, so the reference is the fail point."""
-    for name, event in (("insert", "db.write"), ("find", "db.read")):
+    requests = (("insert", "db.write"), ("find", "db.read"))
+    for name, event in varied(requests, requests[1]):
         fault, options = at(event, "db.shutdown"), "retryWrites=false&retryReads=false"
         compare(f"last {name}", fail_command(name, SHUTDOWN), fault, SHUTDOWN, options)
     expected = real("transaction update", fail_command("update", SHUTDOWN))[0][1]

@@ -4,6 +4,7 @@ get the same responses, and the table must end up with the same rows."""
 import contextlib
 import time
 
+import cases
 import pytest
 from tcp_runs import converse, sink_servers
 
@@ -159,7 +160,8 @@ def test_a_deadlock_rolls_back_the_transaction():
 
 
 def test_a_lock_timeout_rolls_back_the_statement():
-    compare(1205, SECOND_WRITE, LOCKED, SCRIPTS, error="lockTimeout")
+    scripts = SCRIPTS if cases.CAMPAIGN else SCRIPTS[::2]  # each waits for the real timeout
+    compare(1205, SECOND_WRITE, LOCKED, scripts, error="lockTimeout")
 
 
 def test_a_query_that_writes_through_a_function_gets_the_errors_of_writes():

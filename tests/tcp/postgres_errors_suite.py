@@ -13,7 +13,7 @@ from tcp_runs import converse, sink_servers
 # isort: split
 from postgres_client import LOGIN, SYNC, Connection, execute, query  # type: ignore
 
-pytestmark = pytest.mark.usefixtures("own_servers")
+pytestmark = [pytest.mark.slow, pytest.mark.usefixtures("own_servers")]
 MAX_CONNECTIONS = 8
 COUNT = "SELECT count(*) FROM t WHERE id < 9"
 # The requests after the login. The fourth holds the second write, and the sixth the commit.
@@ -122,7 +122,6 @@ def write_skew(_, other):
     yield
 
 
-@pytest.mark.slow
 def test_timeouts():
     limit = "statement_timeout = 300"
     compare("57014", SECOND_WRITE, blocked_with(limit), fault="db.error", error="timeout")
@@ -144,13 +143,11 @@ def test_deadlock():
     compare("40P01", SECOND_WRITE, provoke, fault="db.error", error="deadlock")
 
 
-@pytest.mark.slow
 def test_conflicts():
     compare("40001", SECOND_WRITE, write_skew, fault="db.error", error="conflict")
     compare("40001", COMMIT, write_skew, fault="db.error", error="conflict")
 
 
-@pytest.mark.slow
 def test_a_savepoint_keeps_the_earlier_rows():
     script = [*TRANSACTION[:3], ["SAVEPOINT s", "INSERT INTO t VALUES (2)"]]
     script += [["ROLLBACK TO s", "INSERT INTO t VALUES (4)"], ["COMMIT"], [COUNT]]
@@ -169,7 +166,6 @@ def test_a_demoted_primary_stays_read_only():
     compare("25006", SECOND_WRITE, provoke, script=script, fault="db.readOnly")
 
 
-@pytest.mark.slow
 def test_shutdown():
     def provoke(_, other):
         other.run("BEGIN; INSERT INTO t VALUES (2)")
@@ -201,7 +197,6 @@ def test_too_many_clients():
     assert rejected_login("db.overloaded") == logins[-1], logins[-1]
 
 
-@pytest.mark.slow
 def test_a_login_during_a_shutdown():
     doomed = sink_servers.postgres("cluster_name=doomed")
     with session(doomed) as keeper:  # the server waits for it

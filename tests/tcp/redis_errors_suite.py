@@ -12,7 +12,7 @@ from tcp_runs import converse, sink_servers
 # isort: split
 from redis_client import Connection, pipeline  # type: ignore
 
-pytestmark = pytest.mark.usefixtures("own_servers")
+pytestmark = [pytest.mark.slow, pytest.mark.usefixtures("own_servers")]
 
 
 def connect():
@@ -99,7 +99,6 @@ def test_a_pipeline_succeeds_in_part():
         compare(code, ["SET a 1", "SET b 1"], during, after, at=("db.write", 3), times=rejected)
 
 
-@pytest.mark.slow
 def test_a_rejected_command_aborts_its_transaction():
     for code in ERRORS:
         compare(code, ["MULTI", "SET a 1"], ["SET b 1"], ["EXEC", "SET d 1"], at=("db.write", 2))

@@ -24,12 +24,14 @@ usage: redis_exporter.py HOST, with the port in SINK_PORT. Args:
 
 import collections
 import contextlib
-import json
 import os
 import socket
 import sys
 import threading
 import time
+
+sys.path.append(f"{sys.path[0]}/../kit")
+import host  # type: ignore
 
 BATCH = 20
 STALL = 1
@@ -196,13 +198,15 @@ class Exporter:
 
 def main():
     exporters = {}
-    for line in sys.stdin:
-        call = json.loads(line)
-        answer = {"call": call["call"]}
+
+    def respond(call):
+        members = {}
         if call["do"] == "configure":
             exporters[call["instance"]] = Exporter(call["args"], call["partition"])
-            answer["features"] = ["instances", "purge"]
-        print(json.dumps(answer | exporters[call["instance"]].answer(call)), flush=True)
+            members = {"features": ["instances", "purge"]}
+        return members | exporters[call["instance"]].answer(call)
+
+    host.serve_calls(respond)
 
 
 if __name__ == "__main__":

@@ -3,7 +3,6 @@
 import ast
 import contextlib
 import itertools
-import json
 import os
 import shlex
 import signal
@@ -16,6 +15,7 @@ HERE = Path(__file__).resolve().parent
 sys.path += [str(HERE.parent / "programs"), str(HERE.parent / "lib")]
 import harness  # type: ignore  # noqa: E402
 import sink_servers  # type: ignore  # noqa: E402
+from commands import report  # type: ignore  # noqa: E402
 
 NAMES = (f"run{number}" for number in itertools.count())
 # A run with a server begins in the current minute, which is part of its records and its hash.
@@ -28,6 +28,13 @@ FAULTS = {  # each with the event at which it acts
     "tcp.lateRequest": "tcp.request",
     "tcp.halfOpen": "tcp.request",
 }
+
+
+def wait_until(condition):
+    deadline = time.monotonic() + 120
+    while not condition():
+        assert time.monotonic() < deadline
+        time.sleep(0.05)
 
 
 def once(fault, nth, **keys):
@@ -62,9 +69,16 @@ class Run(harness.Run):
         variables = {"WAGGLE_TODAY": TODAY, **(variables or {})}
         super().__init__(scenario(exporter, *faults, **keys), *options, variables=variables)
         self.hits = self.result.get("fault_hits", [])
+        self.errors += self.result.get("error") or ""
 
     def count(self, name):
         return self.result["counters"].get(name, 0)
+
+    def verified(self):
+        """It has passed with every check, including the comparison with a reference run."""
+        assert not self.passes().result.get("not_checked"), self.result["not_checked"]
+        assert self.count("sink.statesCompared") == 1, self.result["counters"]
+        return self
 
     def survives(self, fault, times=None):
         effect = self.passes().count(f"fault.effect.{fault}")
@@ -75,10 +89,8 @@ class Run(harness.Run):
     def replays(self):
         """From its recording, with the same facts and findings."""
         answers = next(self.left.glob("*answers*"))
-        options = ["--seed", 7, "--answers", answers, "--format", "json"]
-        done = harness.execute(harness.WAGGLE, "replay", self.result["path"], *options)
-        assert done.returncode == self.code, done.stdout + done.stderr
-        again = json.loads(done.stdout)
+        options = ["--seed", 7, "--answers", answers]
+        again = report("replay", self.result["path"], *options, code=self.code)
         again = again["runs"][0] if "runs" in again else again
         for key in ("hash", "violations", "fault_hits", "not_checked"):
             assert again.get(key) == self.result.get(key), (key, again.get(key))
@@ -98,7 +110,7 @@ def converse(server, protocol, requests, fault):
         "args": args | {"requests": str(script)},
         "sink": {"proxy": server.address},
     }
-    run = Run(exporter, fault, options=["--repeat", 0], tolerate=[harness.UNSEEN]).passes()
+    run = Run(exporter, fault, tolerate=[harness.UNSEEN]).passes()
     assert run.count(f"fault.effect.{fault['fault']}") == fault["times"], run.result["counters"]
     return ast.literal_eval(out.read_text())
 

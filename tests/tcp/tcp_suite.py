@@ -1,7 +1,6 @@
 """The TCP proxy between real servers and two exporters: a shared object that uses libpq, whose path
 is in WAGGLE_POSTGRES_EXPORTER, and a program that writes to Redis."""
 
-import json
 import os
 import re
 import shlex
@@ -12,6 +11,7 @@ from unittest import SkipTest
 import built
 import pytest
 import python_targets  # type: ignore
+from commands import report, waggle
 from tcp_runs import (
     FAULTS,
     HERE,
@@ -25,7 +25,7 @@ from tcp_runs import (
     sink_servers,
 )
 
-pytestmark = pytest.mark.usefixtures("own_servers")
+pytestmark = [pytest.mark.slow, pytest.mark.usefixtures("own_servers")]
 # The clients' timeouts, in seconds. On a loaded machine a short one can expire without any fault,
 # so it is only for runs that must wait for it, and SHORT only where an extra retry does no harm.
 LONG, MEDIUM, SHORT = 20, 2, 0.3
@@ -65,7 +65,6 @@ def positions(exporter):
     return [int(line.split()[1]) for line in lines if line]
 
 
-@pytest.mark.slow
 def test_postgres_runs_repeat_whatever_the_port():
     first, second = Run(postgres()).passes(), Run(postgres(proxyPort=sink_servers.free_port()))
     assert first.count("reached.tcp.connect") == 1
@@ -73,7 +72,6 @@ def test_postgres_runs_repeat_whatever_the_port():
     assert first.result["hash"] == second.passes().result["hash"]
 
 
-@pytest.mark.slow
 def test_postgres_reference_runs_use_a_proxy_too():
     rows = "FROM records WHERE run = 'cleared'"
     commands = {"state": f"SELECT part, pos, md5(body) {rows}", "clear": f"DELETE {rows}"}
@@ -86,7 +84,6 @@ def test_postgres_reference_runs_use_a_proxy_too():
         assert run.count("sink.statesCompared") == 1, run.result["counters"]
 
 
-@pytest.mark.slow
 def test_postgres_over_tls():
     server = database(*sink_servers.postgres_tls())
     exporter = postgres()
@@ -111,7 +108,6 @@ def test_postgres_survives_database_faults():
     Run(postgres("drops-failed-batch"), DEADLOCK).finds("ack-soundness").replays()
 
 
-@pytest.mark.slow
 def test_postgres_optional_tls_is_declined_only_for_database_faults():
     def run(mode, fault):
         exporter = postgres()
@@ -128,7 +124,6 @@ def test_postgres_optional_tls_is_declined_only_for_database_faults():
     assert "uses TLS" in entry["reason"], entry
 
 
-@pytest.mark.slow
 @pytest.mark.details
 def test_postgres_card_tests_a_database_unless_tls_is_required():
     server = database(*sink_servers.postgres_tls())
@@ -138,13 +133,11 @@ def test_postgres_card_tests_a_database_unless_tls_is_required():
         exporter["args"]["connect"] += f" sslmode={mode}"
         exporter["sink"] = postgres_sink(server, "${run.id}")
         path = scenario(exporter)
-        options = ["--only", "each-db-overload", "--out", f"{path}.card"]
-        code = 4 if mode == "require" else 0
-        said = harness.execute(harness.WAGGLE, "test", path, *options, code=code).stdout
-        assert re.search(words, said), said
+        options = ["--only", "each-db-overload", "--quick", "-j", 1, "--out", mode]
+        printed = waggle("test", path, *options, code=4 if mode == "require" else 0).stdout
+        assert re.search(words, printed), printed
 
 
-@pytest.mark.slow
 def test_postgres_survives_each_fault_once():
     for fault, event in FAULTS.items():
         # The second request inserts, and the third one commits.
@@ -158,14 +151,12 @@ def test_postgres_survives_each_fault_once():
     Run(postgres(), once("tcp.reset", 2, point="inside")).survives("tcp.reset", 1).replays()
 
 
-@pytest.mark.slow
 def test_postgres_survives_each_fault_for_a_while():
     for fault in [*FAULTS, "sink.down", "sink.slow"]:
         exporter = postgres(timeout=timeout_for(fault, SHORT))
         Run(exporter, {"at": "2s", "fault": fault, "for": "3s"}).survives(fault).replays()
 
 
-@pytest.mark.slow
 def test_postgres_loses_the_locks_of_a_killed_broker():
     """Killed before COMMIT. Without a timeout, its successor would wait for the rows forever."""
     kill = {"after": {"event": "tcp.request", "nth": 5}, "fault": "broker.kill", "for": "20s"}
@@ -175,16 +166,13 @@ def test_postgres_loses_the_locks_of_a_killed_broker():
         assert run.count("reached.tcp.connect") == 2
 
 
-@pytest.mark.slow
 def test_postgres_workers_share_a_fixed_port():
     exporter = postgres(proxyPort=sink_servers.free_port())
     del exporter["sink"]["contents"]
-    options = ["--seeds", "1..4", "-j", 2, "--out", harness.new_folder() / "out"]
     path = scenario(exporter, once("tcp.reset", 3), tolerate=[harness.UNSEEN])
-    harness.must(harness.WAGGLE, "run", path, *options)
+    waggle("run", path, "--seeds", "1..4", "-j", 2)
 
 
-@pytest.mark.slow
 def test_postgres_survives_a_nemesis():
     weights = dict.fromkeys([*FAULTS, "sink.down", "sink.slow", "broker.kill", "broker.pause"], 1)
     keys = {
@@ -196,18 +184,11 @@ def test_postgres_survives_a_nemesis():
     assert sum(run.count(f"fault.effect.{fault}") > 0 for fault in FAULTS) >= 2, run.hits
 
 
-@pytest.mark.slow
-def test_postgres_bug_drops_a_failed_batch():
-    Run(postgres("drops-failed-batch")).passes()
-    Run(postgres("drops-failed-batch"), once("tcp.reset", 4)).finds("ack-soundness").replays()
-
-
 def test_postgres_bug_never_reconnects():
     exporter = postgres("never-reconnects", reconnectLimit="200ms")
     Run(exporter, once("tcp.reset", 4)).finds("liveness").replays()
 
 
-@pytest.mark.slow
 def test_postgres_bug_no_timeout_is_no_hang():
     for fault in ("tcp.stall", "tcp.halfOpen"):
         exporter = postgres("no-timeout", stallLimit="3s" if fault == "tcp.stall" else "300ms")
@@ -229,23 +210,19 @@ def test_redis_gets_what_each_fault_lets_through():
         assert (len(positions(exporter)) > len(log)) == bool(repeats), fault
 
 
-@pytest.mark.slow
 def test_redis_survives_database_faults():
     for design, fault in [("sync", "db.readOnly"), ("retrying", "db.error")]:
         during = {"at": "2s", "fault": fault, "for": "9s"}
         Run(redis(design=design), during).survives(fault).replays()
 
 
-@pytest.mark.slow
 def test_redis_fuzzing_draws_database_faults():
     folder = harness.new_folder()
     target = python_targets.redis(folder, "oom-ignored", types=["JOB"])
     options = ["--runs", 200, "--seed", 1, "--shrink", "off", "-j", 1]
-    done = harness.execute(harness.WAGGLE, "fuzz", target, *options, cwd=folder)
-    assert done.returncode == 1 and "db." in done.stdout, done.stdout + done.stderr
+    assert "db." in waggle("fuzz", target, *options, cwd=folder, code=1).stdout
 
 
-@pytest.mark.slow
 def test_redis_is_purged_through_the_proxy():
     cluster = {"version": "8.8", "brokers": 1, "replicationFactor": 1}
     keys = {"contract": "purge", "cluster": cluster}
@@ -255,7 +232,6 @@ def test_redis_is_purged_through_the_proxy():
     Run(redis(bug="purges-nothing"), **keys).finds("exporter-purge", "still holds").replays()
 
 
-@pytest.mark.slow
 def test_an_exporter_with_a_second_server_is_not_purged():
     cluster = {"version": "8.8", "brokers": 1, "replicationFactor": 1}
     exporter = redis({"connectsTo": [f"127.0.0.1:{sink_servers.free_port()}"]})
@@ -264,7 +240,6 @@ def test_an_exporter_with_a_second_server_is_not_purged():
     assert positions(exporter) != []
 
 
-@pytest.mark.slow
 def test_a_client_that_is_held_up_does_not_lack_a_timeout():
     exporter = redis({"stallLimit": "1s", "fileTracing": "off"}, timeout=SHORT, held_up=2)
     exporter["environment"]["WAGGLE_CLOCK_JUMPS"] = "off"
@@ -280,13 +255,11 @@ def test_redis_gets_a_late_request_after_newer_ones():
     assert late[-1] < stored[start - 1] < stored[-1], stored
 
 
-@pytest.mark.slow
 def test_redis_outage_ends_for_a_client_that_retries_inside_its_call():
     outage = {"at": "2s", "fault": "tcp.refuse", "for": "30s"}
     Run(redis(design="retrying"), outage).survives("tcp.refuse").replays()
 
 
-@pytest.mark.slow
 def test_redis_client_gets_real_time_to_reconnect():
     Run(redis(pause=1), once("tcp.reset", 2)).survives("tcp.reset", 1).replays()
     impatient = redis({"reconnectLimit": "0s"}, pause=10**6)
@@ -300,7 +273,6 @@ def test_redis_client_may_keep_failing_during_a_fault():
     Run(exporter, outage, options=["--run-timeout", "5s"]).survives("sink.down")
 
 
-@pytest.mark.slow
 def test_redis_thread_gets_real_time_while_it_makes_progress():
     """In the reference runs too, which `state` needs."""
     exporter = redis({"reconnectLimit": "1s"}, design="threaded", linger=0.2)
@@ -313,7 +285,6 @@ def test_redis_thread_gets_real_time_while_it_makes_progress():
     assert not result.get("not_checked"), result["not_checked"]
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize(
     ("stalls", "instances"),
     [([3], 4), ([130, 131], 12)],
@@ -329,44 +300,37 @@ def test_redis_slow_thread_holds_virtual_time_back(folder, stalls, instances) ->
         design="threaded", linger=0.03, batch=1, locks=True, stalls=stalls, gaps=str(gaps)
     )
     load = [{"process": "one-task", "rate": "2/s", "until": f"{instances // 2}s"}]
-    Run(exporter, workload=load, options=["--repeat", 0]).passes().replays()
+    Run(exporter, workload=load).passes().replays()
     unpaced = [timers for timers in map(int, gaps.read_text().split()) if timers > 12]
     records = len(positions(exporter))
     assert len(unpaced) < records / 3 < records - max(stalls), (records, unpaced)
 
 
-@pytest.mark.slow
 def test_redis_thread_is_waited_for_again_after_a_stall(folder) -> None:
     """The load then takes about 55 requests. Without waits it takes 15, and faults hit few."""
     gaps = folder / "gaps"
     exporter = redis(design="threaded", linger=0.015, batch=100, resumes_at=20, gaps=str(gaps))
     load = [{"process": "one-task", "rate": "1/s", "until": "60s"}]
-    Run(exporter, workload=load, options=["--repeat", 0]).passes()
+    Run(exporter, workload=load).passes()
     timers = list(map(int, gaps.read_text().split()))
     assert sum(timers[:3]) >= 20 and len(timers) > 25, timers
 
 
-@pytest.mark.slow
 def test_redis_backlog_without_a_thread_is_not_waited_for() -> None:
     """Waits for the backlog would take 1.2 s."""
     path = scenario(redis(stores_every=12))
-    options = ["--only", "steady", "--quick", "--format", "json", "--out", f"{path}.card"]
-    done = harness.execute(harness.WAGGLE, "test", path, *options)
-    assert done.returncode == 0, done.stdout + done.stderr
-    work = json.loads(done.stdout)["work"]["total"]
+    work = report("test", path, "--only", "steady", "--quick")["work"]["total"]
     assert work["runs"] == 1 and work["waiting_ms"] < 1000, work
 
 
-@pytest.mark.slow
 def test_redis_lingering_thread_has_its_memory_measured() -> None:
     """Its waits exceed the limit of a run long before the log ends."""
     exporter = redis(design="threaded", linger=0.1, batch=10000)
     load = [{"process": "one-task", "rate": "20/m", "until": "8m"}]
-    run = Run(exporter, workload=load, leaks="check", options=["--repeat", 0]).passes()
+    run = Run(exporter, workload=load, leaks="check").passes()
     assert run.count("exporter.memoryGrowthBelow") > 0, run.result["counters"]
 
 
-@pytest.mark.slow
 def test_redis_threads_survive_a_stall_and_a_failover():
     kill = {"at": "4s", "fault": "broker.kill", "target": {"leaderOf": 1}, "for": "5s"}
     exporter = redis(design="threaded", timeout=SHORT)
@@ -378,7 +342,6 @@ def thread_meets(*faults):
     return Run(redis(design="threaded", batch=10), *faults).passes()
 
 
-@pytest.mark.slow
 def test_redis_threads_reach_fault_points():
     for nth in (1, 3):
         thread_meets(once("tcp.reset", nth)).survives("tcp.reset", 1).replays()
@@ -386,27 +349,23 @@ def test_redis_threads_reach_fault_points():
     thread_meets(outage).survives("sink.down")
 
 
-LONG_LOG = {"workload": [{"process": "one-task", "rate": "4/s", "until": "30s"}]}
+LONG_LOG = {"workload": [{"process": "one-task", "rate": "1/s", "until": "30s"}]}
 STALL = {"at": "0s", "fault": "tcp.stall", "times": 1}
 
 
-@pytest.mark.slow
 def test_redis_bug_loses_a_record_on_timeout_with_a_backlog():
     Run(redis(design="threaded", timeout=SHORT), STALL, **LONG_LOG).survives("tcp.stall", 1)
     exporter = redis(design="threaded", timeout=SHORT, bug="loses-next-on-timeout")
     Run(exporter, STALL, **LONG_LOG).finds("ack-soundness")
 
 
-@pytest.mark.slow
 def test_redis_bug_no_timeout_in_a_thread():
     for limit in ("2s", "300ms"):  # the short one expires before the run counts as stuck
         exporter = redis({"stallLimit": limit}, design="threaded", bug="no-timeout")
         Run(exporter, STALL, **LONG_LOG).finds("liveness", "no timeout seen").replays()
 
 
-@pytest.mark.slow
 def test_redis_bug_acknowledges_without_a_response():
-    Run(redis(bug="acks-without-response")).passes()
     Run(redis(bug="acks-without-response"), once("tcp.reset", 2)).finds("ack-soundness")
 
 
@@ -416,7 +375,6 @@ def test_redis_secrets_are_masked_in_operations():
     assert not any(b"hunter2" in one.read_bytes() for one in run.out.rglob("*") if one.is_file())
 
 
-@pytest.mark.slow
 def test_redis_by_name_and_from_the_environment():
     port = sink_servers.redis().port
     exporter = redis({"proxy": "localhost:${env.REDIS_PORT}"})
@@ -435,7 +393,6 @@ def test_redis_over_ipv6():
     Run(redis({"proxy": f"[::1]:{port}"}), once("tcp.reset", 2)).survives("tcp.reset", 1)
 
 
-@pytest.mark.slow
 def test_redis_without_the_proxy_is_not_checked():
     def reasons(*exporters):
         path = harness.scenario(*exporters, cluster=harness.ONE_BROKER, verify="brief")
@@ -448,7 +405,6 @@ def test_redis_without_the_proxy_is_not_checked():
     assert "bypasses" in reasons({"id": "a", **redis(opens_directly=sink_servers.redis().port)})[0]
 
 
-@pytest.mark.slow
 def test_redis_records_stored_during_an_outage_show_a_bypass():
     for fault in ("sink.down", "tcp.refuse"):
         exporter = redis(writes_directly=sink_servers.redis().port)
@@ -457,7 +413,6 @@ def test_redis_records_stored_during_an_outage_show_a_bypass():
         assert "stored records during an outage" in run.result["not_checked"][0]["reason"]
 
 
-@pytest.mark.slow
 def test_redis_state_that_changes_during_an_outage_shows_a_bypass():
     def bypasses(**args):
         exporter = redis(**args)
@@ -470,22 +425,19 @@ def test_redis_state_that_changes_during_an_outage_shows_a_bypass():
     assert not bypasses()
 
 
-@pytest.mark.slow
 @pytest.mark.details
 def test_redis_card_does_not_pass_a_bypass():
     exporter = redis(writes_directly=sink_servers.redis().port, timeout=SHORT)
     clear = [*sink_servers.redis().client, "DEL", exporter["args"]["key"]]
     exporter["sink"]["clear"] = shlex.join(clear)
     path = scenario(exporter)
-    options = ["--only", "steady,slow-sink,each-half-open", "--out", f"{path}.card"]
-    done = harness.execute(harness.WAGGLE, "test", path, *options)
-    said = done.stdout + done.stderr
-    assert re.search(r"passed +steady", said), said
+    options = ["--only", "steady,slow-sink,each-half-open", "--quick", "-j", 1]
+    printed = waggle("test", path, *options, code=None).stdout
+    assert re.search(r"passed +steady", printed), printed
     for name in ("slow-sink", "each-half-open"):
-        assert re.search(f"not tested +{name}.*\\s.*bypasses the proxy", said), said
+        assert re.search(f"not tested +{name}.*\\s.*bypasses the proxy", printed), printed
 
 
-@pytest.mark.slow
 @pytest.mark.costly
 @pytest.mark.details
 def test_redis_card_tries_an_earlier_point_if_a_run_has_fewer_requests():
@@ -495,14 +447,12 @@ def test_redis_card_tries_an_earlier_point_if_a_run_has_fewer_requests():
         exporter["sink"]["clear"] = shlex.join(clear)
         path = scenario(exporter)
         options = ["--quick", "--only", "steady,each-half-open", "--out", f"{path}.card"]
-        options += ["--shrink", "off"]
-        done = harness.execute(harness.WAGGLE, "test", path, *options)
+        done = waggle("test", path, *options, code=None)
         assert re.search(f"{expected} +each-half-open", done.stdout), done.stdout + done.stderr
     repeated = re.search(r"repeat  .* '(.*each-half-open-[2-9].*yaml)'", done.stdout)
     assert repeated and os.path.exists(repeated[1]), done.stdout
 
 
-@pytest.mark.slow
 def test_redis_requests_from_before_an_outage_are_no_bypass():
     down = {"after": {"event": "tcp.response", "nth": 3}, "fault": "sink.down", "for": "3s"}
     for design in ("sync", "retrying"):

@@ -10,6 +10,9 @@ import threading
 import time
 from pathlib import Path
 
+sys.path.append(f"{sys.path[0]}/../kit")
+import host  # type: ignore
+
 args: dict = {}
 SHORT = 0.4  # for waits that must take real time
 
@@ -105,10 +108,11 @@ def store(record):
     return {"actions": [{"do": "ack", "position": record["position"]}]}
 
 
-for line in sys.stdin:
-    call = json.loads(line)
+def respond(call):
     args.update(call.get("args", {}))
-    response = store(call["record"]) if call["do"] == "export" else {}
     if call["do"] == "close" and "link" in args:
         threading.Event().wait(args.get("close_takes", 0))
-    print(json.dumps({"call": call["call"], "result": "ok"} | response), flush=True)
+    return store(call["record"]) if call["do"] == "export" else {}
+
+
+host.serve_calls(respond)

@@ -6,10 +6,10 @@ import random
 import resource
 import shutil
 import ssl
-import subprocess
 import unittest
 
 import pytest
+from commands import execute, must, write
 from store_fixture import LAYOUTS, WAGGLE, StoreTest
 from wire_suite import RECORD, crc32c
 
@@ -54,8 +54,8 @@ class LayoutTest(BackupTest):
         self.back_up(9, "split", contents="", brokerVersion="8.8.3")
         self.back_up(10, "split", brokerVersion="8.8.9")
         self.back_up(11, "filesystem", **{**OF_8_9, "checkpointTimestamp": "2026-06-01T00:00:00Z"})
-        self.write("store/metadata/1/metadata.json", "{}")
-        self.write("store/manifests/2/metadata.json", "{}")
+        write("store/metadata/1/metadata.json", "{}")
+        write("store/manifests/2/metadata.json", "{}")
         for store in (self.serve().environment(), FOLDER):
             self.assertEqual(self.states(store), dict.fromkeys(range(7, 12), "COMPLETED"))
             self.assertIn("5 completed backups, 15 ", self.waggle("backup", "verify", **store))
@@ -67,7 +67,7 @@ class LayoutTest(BackupTest):
     def test_the_version_decides_where_the_files_are(self):
         self.back_up(7, "flat", brokerVersion="8.10.0")
         self.back_up(7, "split", brokerVersion="8.10.0")
-        self.write("store/1/7/0/segments/raft-partition-partition-1-1.log", "stale")
+        write("store/1/7/0/segments/raft-partition-partition-1-1.log", "stale")
         self.assertIn("3 partition copies", self.waggle("backup", "verify", **FOLDER))
 
     def test_the_data_directory_of_8_10(self):
@@ -113,7 +113,7 @@ class LayoutTest(BackupTest):
             "7.tar",
         ):
             self.remove("store")
-            self.write(f"store/{name}", "{}")
+            write(f"store/{name}", "{}")
             for store in stores:
                 with self.subTest(name=name, store=store):
                     for command in (["list"], ["status", "7"], ["verify"]):
@@ -122,10 +122,10 @@ class LayoutTest(BackupTest):
 
     def test_an_unknown_layout_beside_a_known_one(self):
         self.back_up()
-        self.write("store/notes/todo.txt", "")
+        write("store/notes/todo.txt", "")
         self.assertEqual(self.states(), {7: "COMPLETED"})
         self.waggle("backup", "status", "8", expect=4, **FOLDER)
-        self.write("store/manifests/default/1/8/0/manifest.json", "{}")
+        write("store/manifests/default/1/8/0/manifest.json", "{}")
         self.waggle("backup", "verify", expect=2, **FOLDER)
         self.assertIn("warning", self.waggle("backup", "verify", "7", **FOLDER))
 
@@ -141,12 +141,12 @@ class LayoutTest(BackupTest):
     def test_what_deletion_leaves_is_no_unknown_layout(self):
         self.back_up()
         self.remove("store/manifests")
-        self.write("store/metadata/1/metadata.json", "{}")
-        self.write("store/.keep", "")
+        write("store/metadata/1/metadata.json", "{}")
+        write("store/.keep", "")
         self.assertEqual(self.waggle("backup", "list", **FOLDER), "no backups\n")
 
     def test_another_base_path_is_pointed_out(self):
-        self.write("store/prod/1/7/0/manifest.json", "{}")
+        write("store/prod/1/7/0/manifest.json", "{}")
         output = self.waggle("backup", "list", **FOLDER)
         self.assertIn("prod/1/7/0", output)
         self.assertIn("no backups at this base path", output)
@@ -166,13 +166,13 @@ class DamageTest(BackupTest):
         if kind == "missing":
             (self.folder / segment).unlink()
         elif kind == "manifest":
-            self.write(f"store/manifests/{place}/manifest.json", "{")
+            write(f"store/manifests/{place}/manifest.json", "{")
         elif kind == "snapshot":
             self.back_up(node=node, partitions=[partition], snapshotId="1-1-0-0")
         elif kind == "checkpoint":
             self.back_up(node=node, partitions=[partition], checkpointPosition=5)
         else:
-            self.write(segment, self.segment[:100] + b"\xff" * 20 + self.segment[120:])
+            write(segment, self.segment[:100] + b"\xff" * 20 + self.segment[120:])
 
     def test_a_sound_copy_is_used_if_there_is_one(self):
         kinds = ["missing", "manifest", "snapshot", "checkpoint", "bytes"]
@@ -206,7 +206,7 @@ class DamageTest(BackupTest):
         listed = [f"{each} {crc32c(files[each]):x}\n" for each in files if each not in unlisted]
         files[f"{name}.checksum"] = "".join(listed)
         for each, content in files.items():
-            self.write(f"store/contents/2/7/{node}/snapshot/{each}", content)
+            write(f"store/contents/2/7/{node}/snapshot/{each}", content)
         path = self.folder / f"store/manifests/2/7/{node}/manifest.json"
         snapshot = {"files": [{"name": each} for each in files]}
         path.write_text(json.dumps({**json.loads(path.read_text()), "snapshot": snapshot}))
@@ -230,7 +230,7 @@ class DamageTest(BackupTest):
 
     def test_verify_rejects_a_checkpoint_after_which_the_log_cannot_be_cut(self):
         records = [dict(RECORD, position=i, recordType="COMMAND", intent="CREATE") for i in (1, 2)]
-        self.write("dump", json.dumps([{"index": 1, "term": 1, "entries": records}]))
+        write("dump", json.dumps([{"index": 1, "term": 1, "entries": records}]))
         self.waggle("journal", "import", "dump", "j", "--segment-bytes", "4096")
         self.segment = next(self.folder.glob("j/*.log")).read_bytes()
         self.back_up()
@@ -258,18 +258,16 @@ class DamageTest(BackupTest):
         (self.folder / "tmp").mkdir()
         if not shutil.which("unshare"):
             self.skipTest("tool: unshare is missing")
-        if subprocess.run([*mount, "true"], capture_output=True, check=False).returncode != 0:
+        if execute(*mount, "true").returncode != 0:
             self.skipTest("platform: user namespaces are not permitted")
         self.back_up()
         self.add_snapshot(0)
-        self.write("store/contents/2/7/0/snapshot/CURRENT", b"x" * (1 << 20))
+        write("store/contents/2/7/0/snapshot/CURRENT", b"x" * (1 << 20))
         command = [*mount, "env", "TMPDIR=tmp", WAGGLE, "backup", "verify", "--store", "store"]
         for damaged in (False, True):
             if damaged:
                 self.damage("missing", 1, 0)
-            done = subprocess.run(
-                command, cwd=self.folder, capture_output=True, text=True, check=False
-            )
+            done = execute(*command)
             self.assertRegex(done.stderr, "verification stopped: .*TMPDIR")
             self.assertEqual(done.returncode, 1 if damaged else 2)
             self.assertEqual("is missing" in done.stdout, damaged)
@@ -309,7 +307,7 @@ class S3Test(BackupTest):
             self.assertEqual(strays, [])
 
     def test_a_denied_manifest_after_an_unreadable_one(self):
-        self.write("store/1/7/0/manifest.json", "{")
+        write("store/1/7/0/manifest.json", "{")
         self.server.denied = "3/7/0/manifest"
         self.assertIn("AccessDenied", self.waggle("backup", "list", expect=2, **self.store))
 
@@ -341,9 +339,7 @@ class S3Test(BackupTest):
     def test_a_private_ca(self):
         command = "req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -keyout key -out ca"
         names = ["-subj", "/CN=test", "-addext", "subjectAltName=IP:127.0.0.1"]
-        subprocess.run(
-            ["openssl", *command.split(), *names], cwd=self.folder, check=True, capture_output=True
-        )
+        must("openssl", *command.split(), *names)
         tls = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
         tls.load_cert_chain(self.folder / "ca", self.folder / "key")
         store = self.serve(tls).environment()

@@ -9,7 +9,6 @@ import json
 import os
 import shlex
 import shutil
-import subprocess
 import time
 import zlib
 from collections.abc import Callable
@@ -281,17 +280,7 @@ def with_s3(
     clean = {
         name: value for name, value in os.environ.items() if not name.startswith(("AWS_", "ZEEBE_"))
     }
-    done = subprocess.run(
-        [bench.binary, "backup", *arguments],
-        env={**clean, **environment},
-        capture_output=True,
-        text=True,
-        timeout=100,
-        check=False,
-    )
-    assert done.returncode == expect, (
-        f"exit {done.returncode}, not {expect}: {arguments} {done.stderr}"
-    )
+    done = commands.waggle("backup", *arguments, code=expect, env=clean | environment)
     assert fake_s3.SECRET not in done.stdout + done.stderr
     return done.stdout, done.stderr
 

@@ -4,6 +4,7 @@ by `waggle restore` and `waggle backup`, or rejected with exit code 2."""
 import json
 import random
 
+from commands import write
 from store_fixture import StoreTest
 
 # Three brokers with one partition each: node 2 has partition 3.
@@ -32,21 +33,21 @@ class ConfigTest(StoreTest):
 
     def restore(self, config, *arguments, base=BASE, **options):
         self.remove("data", "volume")
-        self.write("application.yaml", base + config)
+        write("application.yaml", base + config)
         command = ["restore", "--backupId=7", "--config", "application.yaml", *arguments]
         return self.waggle(*command, **options)
 
     def assert_rejected(self, words, config, *arguments, **options):
         self.remove("data")
-        self.write("application.yaml", options.get("base", BASE) + config)
+        write("application.yaml", options.get("base", BASE) + config)
         before = self.tree()
         self.assertIn(words, self.restore(config, *arguments, expect=2, **options))
         self.assertEqual(self.tree(), before)
 
     def test_every_way_to_name_the_node(self):
-        self.write("node.yaml", NODE + "2")
-        self.write("more/application.yaml", NODE + "2")
-        self.write("application-east.yaml", NODE + "2")
+        write("node.yaml", NODE + "2")
+        write("more/application.yaml", NODE + "2")
+        write("application-east.yaml", NODE + "2")
         kubernetes = {"KUBERNETES_SERVICE_HOST": "127.0.0.1", "KUBERNETES_SERVICE_PORT": "1"}
         platform = "---\nspring.config.activate.on-cloud-platform: kubernetes\n"
         for config, variables in (
@@ -135,9 +136,9 @@ class ConfigTest(StoreTest):
         self.assertFalse((self.folder / "data").exists())
 
     def test_rejected_settings(self):
-        self.write("node.properties", "zeebe.broker.cluster.nodeId=2")
-        self.write("node.yaml", NODE + "2")
-        self.write("application-west.properties", "zeebe.broker.cluster.nodeId=2")
+        write("node.properties", "zeebe.broker.cluster.nodeId=2")
+        write("node.yaml", NODE + "2")
+        write("application-west.properties", "zeebe.broker.cluster.nodeId=2")
         for words, config, variables in (
             ("${POD_INDEX} is not set", NODE + "${POD_INDEX}", {}),
             ("${ROOT} is not set", "zeebe.broker.data.directory: ${ROOT}volume", {}),
@@ -177,7 +178,7 @@ class ConfigTest(StoreTest):
                 self.assert_rejected(words, config, **variables)
 
     def test_a_file_for_the_broker_profile(self):
-        self.write("application-broker.yaml", NODE + "2")
+        write("application-broker.yaml", NODE + "2")
         self.restore("")
         self.assertEqual(self.restored(), [3])
         self.assert_rejected("application-broker.yaml", "", SPRING_PROFILES_ACTIVE="restore")
@@ -225,7 +226,7 @@ class ConfigTest(StoreTest):
                 self.assert_rejected("the backup store", config)
 
     def test_a_linked_stage_is_not_emptied(self):
-        self.write("application.yaml", BASE)
+        write("application.yaml", BASE)
         (self.folder / "data").mkdir()
         (self.folder / "data/restore-unfinished").symlink_to("../store")
         before = self.tree()
@@ -248,8 +249,8 @@ class ConfigTest(StoreTest):
                 self.assertRegex(output, pattern)
 
     def test_a_dry_run_writes_nothing_and_fails_like_a_restore(self):
-        self.write("application.yaml", BASE)
-        self.write("full/file", "")
+        write("application.yaml", BASE)
+        write("full/file", "")
         before = self.tree()
         self.assertNotIn("Successfully", self.restore("", "--dry-run"))
         for words, variables in (
@@ -275,7 +276,7 @@ class ConfigTest(StoreTest):
             "camunda.data.backup.filesystem.base-path: store",
         ):
             with self.subTest(config):
-                self.write("application.yaml", head + config)
+                write("application.yaml", head + config)
                 self.assertIn("COMPLETED", self.waggle(*command, SPRING_PROFILES_ACTIVE="prod"))
-        self.write("application.yaml", head + path + "${UNSET}store")
+        write("application.yaml", head + path + "${UNSET}store")
         self.assertIn("${UNSET} is not set", self.waggle(*command, expect=2))

@@ -18,8 +18,7 @@ import pytest
 from backup_suite import CUT, PACKERS, SNAPSHOT, make_backup, make_bucket, put
 from wire_suite import Bench
 
-KILLS = 200
-SECONDS = 120 if cases.CAMPAIGN else 20  # a slow disk takes longer for all
+KILLS = 200 if cases.CAMPAIGN else 20  # and more, until one has come in the middle
 STAGE = "restore-unfinished"
 
 
@@ -166,7 +165,7 @@ def test_a_killed_restore_can_be_run_again(bench):
     longest = time.monotonic() - began
     draw = random.Random(7)
     unfinished = kills = 0
-    while kills < KILLS and time.monotonic() - began < SECONDS:
+    while kills < KILLS or (not unfinished and kills < 2000):
         kills += 1
         shutil.rmtree(bench.path("data"))
         with subprocess.Popen(

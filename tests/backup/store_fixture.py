@@ -3,13 +3,13 @@ backups in every layout."""
 
 import json
 import shutil
-import subprocess
 import tempfile
 import unittest
 from pathlib import Path
 
 import built
 import fake_s3
+from commands import waggle, write
 from wire_suite import RECORD
 
 WAGGLE = str(built.WAGGLE)
@@ -28,19 +28,11 @@ class StoreTest(unittest.TestCase):
             Path(folder, "dump").write_text(
                 json.dumps([{"index": 1, "term": 1, "entries": [record]}])
             )
-            command = [WAGGLE, "journal", "import", "dump", "j", "--segment-bytes", "4096"]
-            subprocess.run(command, cwd=folder, check=True, capture_output=True)
+            waggle("journal", "import", "dump", "j", "--segment-bytes", 4096, cwd=folder)
             cls.segment = next(Path(folder, "j").glob("*.log")).read_bytes()
 
     def setUp(self):
-        self.folder = Path(tempfile.mkdtemp()).resolve()
-        self.addCleanup(shutil.rmtree, self.folder)
-
-    def write(self, name, content):
-        path = self.folder / name
-        path.parent.mkdir(parents=True, exist_ok=True)
-        path.write_bytes(content if isinstance(content, bytes) else content.encode())
-        return path
+        self.folder = Path.cwd()
 
     def remove(self, *names):
         for name in names:
@@ -70,8 +62,8 @@ class StoreTest(unittest.TestCase):
                 manifest.update(snapshot={"files": []}, segments={"files": [{"name": name}]})
             time = 1700000000 if s3 else "2026-06-01T00:00:00Z"
             manifest.update(createdAt=time, modifiedAt=time)
-            self.write(Path("store", manifests, place, "manifest.json"), json.dumps(manifest))
-            self.write(Path("store", contents, place, "segments", name), self.segment)
+            write(Path("store", manifests, place, "manifest.json"), json.dumps(manifest))
+            write(Path("store", contents, place, "segments", name), self.segment)
 
     def serve(self, tls=None):
         """A loopback S3 whose bucket is the folder `store`."""
@@ -82,21 +74,11 @@ class StoreTest(unittest.TestCase):
 
     def waggle(self, *arguments, expect=0, preexec_fn=None, **variables):
         """The output of a command that has no variables but those given."""
-        done = subprocess.run(
-            [WAGGLE, *arguments],
-            cwd=self.folder,
-            env=variables,
-            preexec_fn=preexec_fn,
-            stdout=subprocess.PIPE,
-            stderr=subprocess.STDOUT,
-            text=True,
-            timeout=100,
-            check=False,
-        )
-        self.assertEqual(done.returncode, expect, done.stdout)
-        self.assertNotIn(fake_s3.SECRET, done.stdout)
-        self.assertNotIn(fake_s3.KEY, done.stdout)
-        return done.stdout
+        done = waggle(*arguments, code=expect, env=variables, preexec_fn=preexec_fn)
+        output = done.stdout + done.stderr
+        self.assertNotIn(fake_s3.SECRET, output)
+        self.assertNotIn(fake_s3.KEY, output)
+        return output
 
     def restored(self, root="data/raft-partition"):
         return sorted(int(path.name) for path in self.folder.glob(f"{root}/partitions/*"))

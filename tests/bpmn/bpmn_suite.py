@@ -4,64 +4,38 @@ import gzip
 import json
 import os
 import re
-import subprocess
 import tempfile
 from pathlib import Path
 from unittest import SkipTest
 
-import built
 import cases
 import drawing as d  # type: ignore
 import pytest
-import small_cluster
+from commands import waggle, write, write_scenario
 from drawn_models import drawn  # type: ignore
 from wire_suite import DATA
 
 pytestmark = pytest.mark.details
 
-WAGGLE = str(built.WAGGLE)
 WEEK_MS = 7 * 24 * 3600 * 1000
 ONCE = ("--seed", "1", "-j", "1", "--shrink", "off", "--repeat", "0")
 
 
-def waggle(*arguments, status=0):
-    done = subprocess.run(
-        [WAGGLE, *map(str, arguments)], capture_output=True, text=True, check=False
-    )
-    assert done.returncode == status, done.stdout + done.stderr
+def printed(*words, code=0):
+    done = waggle(*words, code=code)
     return done.stdout + done.stderr
 
 
 def scenario(text, answers=(), file="p.bpmn", brokers=1, batch=100, **load):
-    Path(file).write_bytes(text.encode() if isinstance(text, str) else text)
-    Path("s.yaml").write_text(
-        small_cluster.stated(
-            json.dumps(
-                {
-                    "apiVersion": "waggle/v1alpha1",
-                    "name": "s",
-                    "cluster": {
-                        "brokers": brokers,
-                        "replicationFactor": brokers,
-                        "distributionInterval": "1s",
-                        "maxCommandsInBatch": batch,
-                    },
-                    "processes": [{"bpmn": file, "answers": answers}],
-                    "workload": [
-                        {
-                            "process": "p",
-                            "burst": {"size": 1, "every": "2s"},
-                            "until": "3s",
-                            "trickle": "4s",
-                            **load,
-                        }
-                    ],
-                    "exporters": [{"id": "out", "type": "ndjson"}],
-                }
-            )
-        )
+    write(file, text)
+    cluster = {"brokers": brokers, "replicationFactor": brokers, "maxCommandsInBatch": batch}
+    usual = {"process": "p", "burst": {"size": 1, "every": "2s"}, "until": "3s", "trickle": "4s"}
+    return write_scenario(
+        cluster=cluster | {"distributionInterval": "1s"},
+        processes=[{"bpmn": file, "answers": answers}],
+        workload=[usual | load],
+        exporters=[{"id": "out", "type": "ndjson"}],
     )
-    return "s.yaml"
 
 
 def line_of(record):
@@ -490,23 +464,23 @@ def test_every_problem_is_named_in_one_go():
     )
     file = os.path.abspath("x" * 200 + ".bpmn")
     for path in scenario(text, file=file), file:
-        said = waggle("check", path, status=2)
+        said = printed("check", path, code=2)
         assert re.findall(r"x\.bpmn:(\d+):", said) == list("34567"), said
         assert "is not supported" in said.split("x.bpmn:7:")[1], said
 
 
 def test_answers_have_to_fit():
     text = d.document(d.process("p", d.start("s"), d.task("charge"), d.way("s charge")))
-    said = waggle("check", scenario(text, [{"for": "charg"}, {"for": "p", "error": "E"}]), status=2)
+    said = printed("check", scenario(text, [{"for": "charg"}, {"for": "p", "error": "E"}]), code=2)
     assert "`charge`" in said and "apply only to jobs" in said, said
     text = d.document(d.process("p", d.start("s"), d.call("c", "q")), d.process("q", d.start("qs")))
-    assert "`q` is defined" in waggle("check", scenario(text, [given("c", n=1)]), status=2)
+    assert "`q` is defined" in printed("check", scenario(text, [given("c", n=1)]), code=2)
 
 
 @pytest.mark.slow
 def test_a_file_too_large_for_the_log_is_refused():
     text = d.document(d.process("p", d.start("s"), d.tag("documentation", "x" * 400_000)))
-    assert "logSegmentSize: 2MiB" in waggle("check", scenario(text), status=2)
+    assert "logSegmentSize: 2MiB" in printed("check", scenario(text), code=2)
     Log("--bpmn", "p.bpmn", only='"PROCESS"').has("p COMPLETED")
 
 
@@ -671,7 +645,7 @@ def test_the_summary_counts_instances_and_open_incidents():
         f"BPMN instances (Zeebe 8.6): {started} started, {completed} completed, 0 cancelled, "
         f"{started - completed} still open; {started - completed} open incidents\n"
         f"  open incidents: {started - completed} at `t` (an expression fails)\n"
-    ) in waggle("run", file, *ONCE, "--out", "again")
+    ) in printed("run", file, *ONCE, "--out", "again")
 
 
 def test_figures_of_instances_are_known_even_if_the_workload_does_not_use_the_model():
@@ -680,7 +654,7 @@ def test_figures_of_instances_are_known_even_if_the_workload_does_not_use_the_mo
     for process in ("p", "one-task"):
         file = Path(scenario(text, process=process))
         file.write_text(json.dumps(json.loads(file.read_text()) | limit))
-        said = waggle("run", file, *ONCE, "--out", process)
+        said = printed("run", file, *ONCE, "--out", process)
         assert "ok open incidents 0 " in " ".join(said.split()), said
 
 
@@ -691,7 +665,7 @@ def test_a_scenario_can_expect_a_record():
     for name, least, status in (("COMPLETED", 2, 0), ("COMPLETED", 999, 1), ("FAILED", 1, 1)):
         expect = [{"that": "coverage", "name": "EVENT.JOB." + name, "min": least}]
         file.write_text(json.dumps(plain | {"expect": expect}))
-        said = waggle("run", file, *ONCE, "--out", f"o{least}", status=status)
+        said = printed("run", file, *ONCE, "--out", f"o{least}", code=status)
         assert (f"EVENT.JOB.{name} was exported" in said) == (status == 1), said
 
 
@@ -731,7 +705,7 @@ def test_two_models_match_the_log_of_a_real_broker():
     Path(segment).write_bytes(gzip.decompress((real / "v8.6" / f"{segment}.gz").read_bytes()))
     logged = [
         json.loads(line)
-        for line in waggle("journal", "dump", ".").splitlines()
+        for line in printed("journal", "dump", ".").splitlines()
         if line.startswith("{")
     ]
     # The real instance lacked `foo`: an answer that is never asked for reserves it.
@@ -763,9 +737,12 @@ def test_public_files_run():
         if not found:
             cases.skip_part(folder, cases.missing_data(folder))
         files += found
+    special = {"call", *rejected_by_zeebe_too}
+    if not cases.CAMPAIGN:
+        files = [file for at, file in enumerate(files) if at % 5 == 0 or file.stem in special]
     for file in files:
         if file.stem in rejected_by_zeebe_too:
-            assert rejected_by_zeebe_too[file.stem] in waggle("check", file, status=2)
+            assert rejected_by_zeebe_too[file.stem] in printed("check", file, code=2)
         else:  # `call` calls itself until that is an incident
             log = Log("--bpmn", file, "--set", "verify=brief", only='"PROCESS"')
             assert log.all_end("COMPLETED") == (file.stem != "call"), file

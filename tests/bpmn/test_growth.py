@@ -1,41 +1,36 @@
 """The work for a process grows with its size, and large processes still take every path."""
 
 import json
-import subprocess
 
-import built
 import pytest
 from bench_growth import SHAPES, flow, mapped_tasks, scenario_of
+from commands import run_result
 
 
-def run(folder, elements, **keys):
+def result_of(folder, elements, **keys):
     folder.mkdir()
     path = scenario_of(folder, elements)
     path.write_text(json.dumps(json.loads(path.read_text()) | keys))
-    options = ["--seed", "1", "--repeat", "0", "--out", folder / "out"]
-    words = ["run", path, *options]
-    done = subprocess.run([built.WAGGLE, *words], capture_output=True, text=True, check=False)
-    assert done.returncode == 0, done.stdout + done.stderr
-    return json.loads((folder / "out/results.json").read_text())["runs"][0]
+    return run_result(path, "--repeat", 0, "--out", folder / "out")
 
 
 @pytest.mark.slow
 @pytest.mark.parametrize("shape", ["exclusive gateways", "inclusive gateways"])
 def test_ten_times_the_gateways_write_ten_times_the_records(tmp_path, shape):
     elements, size = SHAPES[shape]
-    small, large = (run(tmp_path / str(each), elements(each)) for each in (size, 10 * size))
+    small, large = (result_of(tmp_path / str(each), elements(each)) for each in (size, 10 * size))
     assert large["records"]["committed"] <= 10 * small["records"]["committed"]
 
 
 def test_a_response_is_chosen_for_a_gateway_far_behind_its_mapping(tmp_path):
     gateway = '<exclusiveGateway id="fork"/><task id="other"/>' + flow("other", "end")
     gateway += flow("fork", "end", "v0 &gt; 10") + flow("fork", "other", "v0 &lt;= 10")
-    counters = run(tmp_path / "far", mapped_tasks(40, "fork") + gateway)["counters"]
+    counters = result_of(tmp_path / "far", mapped_tasks(40, "fork") + gateway)["counters"]
     assert counters["bpmn.completed"] == counters["client.instancesCreated"] > 0
     assert counters["client.incidentsResolved"] == counters["bpmn.openIncidents"] == 0
 
 
 def test_a_scenario_of_0_10_writes_the_records_that_its_recordings_expect(tmp_path):
     elements, size = SHAPES["exclusive gateways"]
-    result = run(tmp_path / "old", elements(size), writtenFor="0.10.0")
+    result = result_of(tmp_path / "old", elements(size), writtenFor="0.10.0")
     assert result["records"]["committed"] == 8224  # as release 0.10.0 does

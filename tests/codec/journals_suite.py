@@ -106,6 +106,7 @@ def test_each_journal_is_read_whole(bench: Bench) -> None:
                     record[name],
                     line[name],
                 )
+        assert len(list(frames(data, DESCRIPTOR.get(version, 57)))) == len(dump)
         made = bench.path(version + "-made")
         bench.run(
             "journal",
@@ -117,7 +118,6 @@ def test_each_journal_is_read_whole(bench: Bench) -> None:
         )
         for theirs, ours in zip(values(bench, folder), values(bench, made), strict=True):
             assert theirs == ours, (version, theirs, ours)
-        assert len(list(frames(data, DESCRIPTOR.get(version, 57)))) == len(dump)
 
 
 @pytest.mark.slow
@@ -403,6 +403,7 @@ def shape(value: Any) -> Any:
     return [shape(inner) for inner in value[:1]] if isinstance(value, list) else type(value)
 
 
+@pytest.mark.slow
 def test_runs_equal_the_real_journals(bench: Bench) -> None:
     """simple.bpmn record by record; deployments, variables and jobs by their shape."""
     for version, count in (("8.7", 20), ("8.8", 110)):

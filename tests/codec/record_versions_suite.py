@@ -4,7 +4,6 @@ The comparisons with real journals and with the protocol tables are in journals_
 
 import glob
 import json
-import subprocess
 import sys
 import tempfile
 from collections import Counter
@@ -17,6 +16,7 @@ import jsonschema  # type: ignore
 import pytest
 import small_cluster
 import yaml
+from commands import must
 from wire_suite import RECORD
 
 ONCE = ("-j", "1", "--shrink", "off", "--repeat", "0")
@@ -312,7 +312,6 @@ def test_nemesis_scenarios_pass_with_later_versions(bench):
         out = bench.path(only)
         script = [sys.executable, cases.ROOT / "script" / "nemesis", version, "--only", only]
         options = ["--runs", runs, "--waggle", bench.binary, "--out", out, *ONCE]
-        done = subprocess.run([*script, *options], capture_output=True, text=True, check=False)
-        assert done.returncode == 0 and f"{runs} passed" in done.stdout, done.stdout + done.stderr
+        assert f"{runs} passed" in must(*script, *options)
         (copy,) = glob.glob(f"{out}/scenarios/**/{only}", recursive=True)
         assert yaml.safe_load(Path(copy).read_text())["cluster"]["version"] == version

@@ -6,7 +6,6 @@ does once.
 import http.server
 import json
 import re
-import subprocess
 import tempfile
 import threading
 from pathlib import Path
@@ -15,10 +14,9 @@ from unittest import SkipTest
 
 import built
 import pytest
-import small_cluster
+from commands import execute, report, waggle, write_scenario
 
-SCENARIO = """apiVersion: waggle/v1alpha1
-name: own
+SCENARIO = """
 workload: [{{ process: one-task, rate: 2/s, until: 12s }}]
 verify: brief
 exporters: [{{ id: mine, path: {path}, args: {args}, {more} }}]
@@ -31,7 +29,6 @@ LIST_SQLITE = (
     'sqlite3 -separator " " "$db" "SELECT partition, position FROM records"; done\' }'
 )
 
-waggle = str(built.WAGGLE)
 exporter = str(built.file("tests/own-storage/libown_storage_exporter.so"))
 jobs_only = str(built.file("tests/own-storage/libown_storage_jobs_only.so"))
 others = [str(one) for one in built.file("exporters/sqlite").glob("libsqlite-exporter.so")]
@@ -77,15 +74,11 @@ class Run:
     """The result of `waggle run`, and what is left of it."""
 
     def __init__(self, args: str, more: str, path: str = exporter, *options: str) -> None:
-        self.folder = tempfile.TemporaryDirectory()
-        self.scenario = Path(self.folder.name) / "own.yaml"
-        self.scenario.write_text(
-            small_cluster.stated(SCENARIO.format(path=path, args=args, more=more))
-        )
-        self.out = Path(self.folder.name) / "out"
-        command = [waggle, "run", str(self.scenario), "--seed", "7", "--out", str(self.out)]
-        command += ["--quiet", "--format", "json", *options]
-        done = subprocess.run(command, capture_output=True, text=True, check=False)
+        folder = Path(tempfile.mkdtemp(dir=Path.cwd()))
+        text = SCENARIO.format(path=path, args=args, more=more)
+        self.scenario, self.out = write_scenario(text, folder / "own.yaml"), folder / "out"
+        usual = ["--seed", 7, "--out", self.out, "--quiet", "--format", "json"]
+        done = waggle("run", self.scenario, *usual, *options, code=None)
         self.code, self.errors = done.returncode, done.stderr
         self.result: dict[str, Any] = json.loads(done.stdout)["runs"][0] if done.stdout else {}
         self.left = self.out / "runs" / "own" / "7"
@@ -159,18 +152,13 @@ def test_nothing_is_done_twice_outside() -> None:
     server.stop()
     assert run.verdict() == "failed", run.result
     assert run.row()["stored"] == len(server.lines), "the run that was recorded has posted again"
-    replay = [waggle, "replay", str(run.scenario), "--seed", "7", "--format", "json"]
-    refused = subprocess.run(replay, capture_output=True, text=True, check=False)
-    assert refused.returncode == 2 and "--answers" in refused.stderr, refused
-    replay += ["--answers", str(run.left / "answers.bin")]
-    done = subprocess.run(replay, capture_output=True, check=False)
-    again = json.loads(done.stdout)["runs"][0]
+    replay, answers = ["replay", run.scenario, "--seed"], ["--answers", run.left / "answers.bin"]
+    assert "--answers" in waggle(*replay, 7, code=2).stderr
+    again = report(*replay, 7, *answers, code=1)["runs"][0]
     assert again["hash"] == run.result["hash"]
-    assert again["replay"].endswith(f" --answers {replay[-1]}"), again
-    replay[replay.index("7")] = "8"
-    done = subprocess.run(replay, capture_output=True, check=False)
-    other = json.loads(done.stdout)["runs"][0]
-    assert done.returncode == 2 and other["error"].endswith("recorded with a different seed"), other
+    assert again["replay"].endswith(f" --answers {answers[1]}"), again
+    other = report(*replay, 8, *answers, code=2)["runs"][0]
+    assert other["error"].endswith("recorded with a different seed"), other
 
 
 def test_a_crash_is_the_exporters() -> None:
@@ -184,15 +172,15 @@ def test_a_crash_is_the_exporters() -> None:
 @pytest.mark.details
 def test_the_line_to_repeat_it_can_be_pasted() -> None:
     run = Run('{ folder: "${run.folder}", crashes: true }', "isolate: process")
-    out = str(Path(run.folder.name) / "with a space")
-    command = [waggle, "run", str(run.scenario), "--seed", "7", "--quiet", "--out", out]
-    said = subprocess.run(command, capture_output=True, text=True, check=False).stdout
+    out = Path("with a space").resolve()
+    said = waggle("run", run.scenario, "--seed", 7, "--quiet", "--out", out, code=1).stdout
     line = re.search(r"^  repeat +(.*)$", said, re.MULTILINE)
     assert line is not None, said
-    again = subprocess.run(["sh", "-c", line[1]], capture_output=True, text=True, check=False)
-    assert again.returncode == 1 and f"  {line[1]}\n" in again.stdout, again
+    again = execute("sh", "-c", line[1], code=1)
+    assert f"  {line[1]}\n" in again.stdout, again
 
 
+@pytest.mark.slow
 def test_who_blocks_is_given_up() -> None:
     args = '{ folder: "${run.folder}", blocks: true }'
     run = Run(args, "isolate: process", exporter, "--run-timeout", "5s")
@@ -207,12 +195,19 @@ def test_wrong_contents_are_refused() -> None:
             "line 2 of its output names a partition that the cluster does not have: 9 1"
         ),
         "echo no database >/dev/stderr; exit 3": "ended with code 3: no database",
-        "sleep 60": "has not ended within 20 s",
     }
     for command, complaint in cases.items():
         run = Run(FOLDER, f"sink: {{ contents: '{command}' }}")
         assert run.code == 2 and complaint in run.result["error"], (run.code, run.result)
         assert run.result["replay"] == f"waggle run {run.scenario} --seed 7", run.result
+
+
+@pytest.mark.slow
+def test_a_command_that_does_not_end_is_given_up() -> None:
+    """The limit is fixed. Only the first call waits for it."""
+    mark = Path("called").resolve()
+    run = Run(FOLDER, f"sink: {{ contents: 'test -e {mark} || {{ touch {mark}; sleep 60; }}' }}")
+    assert run.code == 2 and "has not ended within 20 s" in run.result["error"], run.result
 
 
 @pytest.mark.slow

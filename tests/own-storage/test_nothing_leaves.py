@@ -11,29 +11,31 @@ from pathlib import Path
 
 import pytest
 from built import ROOT
-from commands import must, waggle
+from commands import must, said, waggle, write, write_scenario
 from java_tools import host, javac
 
 TOKEN = "only-for-this-test"
 SERVICE = {"service": "events"}
 # Runs the Python code in HOOK for each record, and then stores the record through Waggle.
-PROGRAM = """import json, os, socket, sys
+PROGRAM = """import os, socket, sys
+sys.path.append(KIT)
+import host
 def connect(address, family=socket.AF_INET, kind=socket.SOCK_STREAM):
     with socket.socket(family, kind) as client:
         if client.connect_ex(address) == 0:
             client.send(b"record")
-for line in sys.stdin:
-    call, actions = json.loads(line), []
+def respond(call):
+    global args, record
     if call["do"] == "configure":
         args = call["args"]
-        actions = [{"do": "filter", "recordTypes": ["EVENT"], "valueTypes": ["JOB"]}]
-    elif call["do"] == "export":
+        return [{"do": "filter", "recordTypes": ["EVENT"], "valueTypes": ["JOB"]}]
+    if call["do"] == "export":
         record = call["record"]
-        exec(open("hook.py").read())
-        actions = [{"do": "put", "position": record["position"], "document": json.dumps(record)},
-                   {"do": "flush"}, {"do": "ack", "position": record["position"]}]
-    print(json.dumps({"call": call["call"], "result": "ok", "actions": actions}), flush=True)
-"""
+        exec(open("hook.py").read(), globals())
+        return [{"do": "put", "position": record["position"], "document": host.dumps(record)},
+                {"do": "flush"}, {"do": "ack", "position": record["position"]}]
+host.serve_calls(respond)
+""".replace("KIT", repr(str(ROOT / "tests/kit")))
 NATIVE = """#include <arpa/inet.h>
 #include <pthread.h>
 #include <unistd.h>
@@ -112,8 +114,8 @@ def other():
 
 
 def program(hook, **keys):
-    Path("exporter.py").write_text(PROGRAM)
-    Path("hook.py").write_text(hook)
+    write("exporter.py", PROGRAM)
+    write("hook.py", hook)
     return {"type": "stdio", "command": [sys.executable, "-S", "exporter.py"], **keys}
 
 
@@ -127,8 +129,6 @@ def plugin(port, in_thread=0):
 
 def scenario(exporter, sink=SERVICE, **keys):
     document = {
-        "apiVersion": "waggle/v1alpha1",
-        "name": "s",
         "cluster": {"brokers": 1, "replicationFactor": 1, "preset": "small"},
         "workload": [{"process": "one-task", "rate": "2/s", "until": "2s"}],
         "exporters": [{"id": "mine", **exporter, **({"sink": sink} if sink else {})}],
@@ -136,13 +136,7 @@ def scenario(exporter, sink=SERVICE, **keys):
         **({"services": [{"id": "events", "type": "table"}]} if "service" in sink else {}),
         **keys,
     }
-    Path("s.yaml").write_text(json.dumps(document))
-    return "s.yaml"
-
-
-def said(*words, code):
-    done = waggle(*words, code=code)
-    return " ".join((done.stderr + done.stdout).split())
+    return str(write_scenario(document, small=False))
 
 
 def run(path, *words, code=0):
@@ -161,6 +155,7 @@ KINDS = {
 
 
 @pytest.mark.parametrize("kind", KINDS)
+@pytest.mark.slow
 def test_another_server_is_blocked_until_it_is_named(other, kind):
     exporter = KINDS[kind](other.port)
     text = run(scenario(exporter), code=2)
@@ -200,6 +195,7 @@ def test_an_address_in_the_args_is_named(other, args):
     assert other.count > 0
 
 
+@pytest.mark.slow
 def test_only_the_named_port_is_open(other):
     exporter = {**KINDS["program"](other.port), "args": {"timeout": other.port}}
     run(scenario(exporter, {**SERVICE, "connectsTo": [f"*:{other.port - 1}"]}), code=2)
@@ -214,6 +210,7 @@ def test_it_is_blocked_with_any_sink_or_none(other, sink):
     assert other.count == 0
 
 
+@pytest.mark.slow
 def test_a_unix_socket_is_blocked_until_it_is_named(folder):
     path = str(folder / "other.sock")
     with Other(socketserver.UnixStreamServer, path) as other:
@@ -239,6 +236,7 @@ socket.getaddrinfo("localhost", 80)
 
 
 @pytest.mark.parametrize("args", [{}, {"f": "${run.folder}"}], ids=["watched", "traced"])
+@pytest.mark.slow
 def test_own_listeners_and_datagrams_pass(other, args):
     datagram = f"connect(('127.0.0.1', {other.port}), kind=socket.SOCK_DGRAM)"
     run(scenario(program(OWN_LISTENERS + datagram, args=args)))
@@ -254,6 +252,7 @@ def test_the_card_and_the_fuzzer_block_it_too(other, verb):
     assert other.count > 0
 
 
+@pytest.mark.slow
 def test_a_replay_of_the_fuzzer_blocks_it_too(other):
     job = 'waggle-life 1\nrecord {"valueType":"JOB","intent":"CREATED","value":{}}\n'
     Path("job.life").write_text(job)
@@ -325,6 +324,7 @@ if not os.path.exists(args["folder"] + "/soft"):
 
 
 @pytest.mark.parametrize("end", ["os._exit(1)", "pass"])
+@pytest.mark.slow
 def test_secrets_are_masked_in_kept_storage(end):
     os.environ["DEPLOY"] = TOKEN
     Path("mine.txt").write_text(TOKEN)

@@ -10,9 +10,9 @@ from pathlib import Path
 
 import pytest
 from built import ROOT, WAGGLE
-from commands import must, waggle
+from commands import must, said, waggle
 from java_tools import host, javac
-from test_nothing_leaves import SERVICE, Other, program, run, said, scenario
+from test_nothing_leaves import SERVICE, Other, program, run, scenario
 
 MINE = "the user's own line\n"
 HEADERS = """arpa/inet.h dlfcn.h errno.h fcntl.h pthread.h spawn.h stdio.h stdlib.h string.h
@@ -67,6 +67,7 @@ def test_the_same_port_on_another_address_is_another_server(other):
         assert f"tried to connect to 127.0.0.2:{other.port}" in text and usual.count == 0
 
 
+@pytest.mark.slow
 def test_a_host_and_a_port_in_separate_args_name_a_server():
     with Other(socketserver.TCPServer, ("127.0.0.2", 0)) as other:
         hook = f"connect(('127.0.0.2', {other.port}))"
@@ -76,6 +77,7 @@ def test_a_host_and_a_port_in_separate_args_name_a_server():
         assert other.count > 0
 
 
+@pytest.mark.slow
 def test_an_address_may_be_the_start_of_another(other):
     exporter = program(f"connect(('127.0.0.1', {other.port}))")
     longer = f"/run/{other.address}.sock"
@@ -84,6 +86,7 @@ def test_an_address_may_be_the_start_of_another(other):
     assert other.count > 0
 
 
+@pytest.mark.slow
 def test_a_folder_names_the_socket_of_postgresql(folder):
     path = str(folder / ".s.PGSQL.5432")
     with Other(socketserver.UnixStreamServer, path) as other:
@@ -121,6 +124,7 @@ with socket.create_connection(("127.0.0.1", int(args["port"]))) as broker:
 """
 
 
+@pytest.mark.slow
 def test_only_what_a_cluster_has_advertised_is_open(other):
     def respond(client, *_):
         if client.recv(99):
@@ -133,7 +137,8 @@ def test_only_what_a_cluster_has_advertised_is_open(other):
         for server, code in (other, (0, 4)), (usual, 2):
             hook = ASKS_FOR_METADATA + f"connect(('127.0.0.1', {server.port}))"
             exporter = program(hook, args={"port": "${sink.port}"})
-            run(scenario(exporter, {"proxy": broker.address}), code=code)
+            text = run(scenario(exporter, {"proxy": broker.address}), "--verbose", code=code)
+            assert server is usual or "several servers" in text, text
         assert other.count > 0 and usual.count == 0
 
 
@@ -219,6 +224,7 @@ class Recorder(http.server.BaseHTTPRequestHandler):
         pass
 
 
+@pytest.mark.slow
 def test_an_inherited_proxy_gets_nothing_until_it_is_named_and_never_the_records():
     topic = [{"id": "events", "type": "topic"}]
     with (
@@ -286,6 +292,7 @@ WRITERS = {
 
 
 @pytest.mark.parametrize("kind", WRITERS)
+@pytest.mark.slow
 def test_an_existing_file_is_unchanged_until_it_is_listed(mine, kind):
     exporter = WRITERS[kind]()
     text = run(scenario(exporter, {}), code=2)
@@ -348,6 +355,7 @@ def test_a_path_in_the_args_is_named(folder, args, is_named):
     assert bool(Path("data/a b.txt").read_text()) == is_named
 
 
+@pytest.mark.slow
 def test_a_file_that_appears_during_a_run_is_not_the_exporters():
     def create(client, *_):
         Path("mine.txt").write_text(MINE)
@@ -360,6 +368,7 @@ def test_a_file_that_appears_during_a_run_is_not_the_exporters():
     assert Path("mine.txt").read_text() == MINE
 
 
+@pytest.mark.slow
 def test_a_file_that_clear_creates_must_be_named_too():
     Path("reset").write_text("rm -f mine.txt; touch mine.txt")
     assert "writesTo" in run(scenario(program(APPENDS), {"clear": "sh reset"}), code=2)
@@ -420,6 +429,7 @@ log.close()
 """
 
 
+@pytest.mark.slow
 def test_a_file_logger_passes_twice_but_not_once_its_file_is_somebody_elses(attributes):
     path = scenario(program(LOGS), {})
     run(path)
@@ -498,6 +508,7 @@ def test_the_process_of_libfuzzer_is_guarded_from_its_start(other, mine):
     assert other.count == 0 and mine.read_text() == MINE
 
 
+@pytest.mark.slow
 def test_a_system_that_cannot_enforce_it_is_named():
     """A process can have only one listener, so Waggle gets none inside an exporter."""
     Path("inner").mkdir()

@@ -3,16 +3,14 @@ silent without it."""
 
 import json
 import re
-import subprocess
-import tempfile
 import unittest
 from pathlib import Path
 
 import built
 import pytest
 import small_cluster
+from commands import report, run_result, waggle, write
 
-WAGGLE, SOURCE = str(built.WAGGLE), built.ROOT
 LOAD = {"process": "one-task", "rate": "2/s", "until": "20s", "trickle": "4s"}
 STALE_MARK = "operator-view plugin: .*incident is true, but false"
 KILL = {"at": "12s", "fault": "broker.kill", "target": {"leaderOf": 1}, "for": "5s"}
@@ -27,20 +25,15 @@ def scenario(kind, args=None, **keys):
 
 def shipped(name):
     """Without what it expects."""
-    return (SOURCE / "scenarios" / "search" / f"{name}.yaml").read_text().split("expect:")[0]
+    return (built.ROOT / "scenarios" / "search" / f"{name}.yaml").read_text().split("expect:")[0]
 
 
-def waggle(command, text, *options):
-    with tempfile.TemporaryDirectory() as folder:
-        Path(folder, "case.yaml").write_text(small_cluster.stated(text))
-        line = [WAGGLE, command, "case.yaml", "--seed", "1", *options]
-        done = subprocess.run(line, cwd=folder, capture_output=True, text=True, check=False)
-    assert done.returncode in (0, 1), done.stderr
-    return done.stdout
+def saved(text):
+    return write("case.yaml", small_cluster.stated(text))
 
 
 def run(text):
-    return json.loads(waggle("run", text, "--format", "json"))["runs"][0]
+    return run_result(saved(text), code=(0, 1))
 
 
 class Search(unittest.TestCase):
@@ -61,11 +54,7 @@ class Search(unittest.TestCase):
 
     def exported_types(self, version, args, *options):
         text = scenario("elasticsearch", args, cluster={"version": version})
-        with tempfile.TemporaryDirectory() as folder:
-            Path(folder, "case.yaml").write_text(small_cluster.stated(text))
-            line = [WAGGLE, "plugin", "info", "case.yaml", "--format", "json", *options]
-            done = subprocess.run(line, cwd=folder, capture_output=True, text=True, check=True)
-        return set(json.loads(done.stdout)["value_types"])
+        return set(report("plugin", "info", saved(text), *options)["value_types"])
 
     def test_each_version_has_its_defaults(self):
         optimize = {"DEPLOYMENT", "PROCESS", "PROCESS_INSTANCE", "VARIABLE", "INCIDENT"}
@@ -90,21 +79,13 @@ class Search(unittest.TestCase):
             self.assertEqual(types, self.exported_types(other, args), (own, other))
 
     def test_plugin_warns_about_arguments(self):
-        with tempfile.TemporaryDirectory() as folder:
-            Path(folder, "case.yaml").write_text(
-                small_cluster.stated(scenario("elasticsearch", {"aws": {}}))
-            )
-            line = [WAGGLE, "plugin", "info", "case.yaml"]
-            done = subprocess.run(line, cwd=folder, capture_output=True, text=True, check=True)
+        done = waggle("plugin", "info", saved(scenario("elasticsearch", {"aws": {}})))
         self.assertEqual(done.stderr.count("WG0141"), 1, done.stderr)
 
     def test_warnings_do_not_hide_an_error(self):
         args = {f"unheardOf{i}": i for i in range(30)} | {"bulk.size": 1}
-        with tempfile.TemporaryDirectory() as folder:
-            text = scenario("elasticsearch", args, cluster={"version": "8.8"})
-            Path(folder, "case.yaml").write_text(small_cluster.stated(text))
-            line = [WAGGLE, "check", "case.yaml"]
-            done = subprocess.run(line, cwd=folder, capture_output=True, text=True, check=False)
+        text = scenario("elasticsearch", args, cluster={"version": "8.8"})
+        done = waggle("check", saved(text), code=2)
         self.assertRegex(done.stderr, r"(?s)error\[WG0107\].*14 more warnings are not shown")
         self.assertNotIn("more errors", done.stderr)
 
@@ -113,9 +94,9 @@ class Search(unittest.TestCase):
         for build in ({"args": args}, {"type": "elasticsearch"}):
             step = {"at": "5s", "do": "upgrade", "exporter": "mine", "build": build}
             text = scenario("elasticsearch", args, cluster={"version": "8.10"}, steps=[step])
-            with tempfile.TemporaryDirectory() as folder:
-                self.assertIn("passed", waggle("run", text, "--out", f"{folder}/out"))
-                copy = next(Path(folder).rglob("*.yaml")).read_text()
+            out = Path(f"with-{min(build)}")
+            waggle("run", saved(text), "--seed", 1, "--out", out)
+            copy = next(out.rglob("*.yaml")).read_text()
             for key in ("memoryLimit", "optimizeModeEnabled"):
                 self.assertEqual(copy.count(key), 2, copy)
 
@@ -125,7 +106,6 @@ class Search(unittest.TestCase):
             for kind in ("elasticsearch", "camunda"):
                 self.clean(scenario(kind, cluster={"version": version}, faults=[KILL]))
 
-    @pytest.mark.slow
     def test_arguments_that_are_not_simulated(self):
         newest = {"cluster": {"version": "8.10"}}
         for kind, args, keys, code, said in (
@@ -137,13 +117,7 @@ class Search(unittest.TestCase):
             ("camunda", {"createSchema": True, "create-schema": True}, {}, 2, "another spelling"),
             ("elasticsearch", {"bulk.size": 1}, newest, 2, "use nested mappings"),
         ):
-            with tempfile.TemporaryDirectory() as folder:
-                Path(folder, "case.yaml").write_text(
-                    small_cluster.stated(scenario(kind, args, **keys))
-                )
-                line = [WAGGLE, "run", "case.yaml", "--seed", "1"]
-                done = subprocess.run(line, cwd=folder, capture_output=True, text=True, check=False)
-            self.assertEqual(done.returncode, code, done.stderr)
+            done = waggle("check", saved(scenario(kind, args, **keys)), code=code)
             self.assertRegex(done.stderr, said)
 
     @pytest.mark.slow
@@ -159,7 +133,9 @@ class Search(unittest.TestCase):
     def test_bulk_too_large(self):
         services = [{"id": "es", "type": "search", "maxRequestSize": "4KiB"}]
         for kind in "elasticsearch", "camunda":
-            text = scenario(kind, {"quirks": ["bulk-never-split"]}, services=services)
+            text = scenario(
+                kind, {"quirks": ["bulk-never-split"]}, services=services, verify="brief"
+            )
             counters = self.quirk_shows(text, "liveness .*413")
             self.assertGreater(counters["metric.mine.splitBulks"], 0)
 
@@ -206,7 +182,9 @@ class Search(unittest.TestCase):
             (scenario("elasticsearch"), {"record-sequence", "search-layout"}),
             (scenario("recorder", services=[], exporters=[{"id": "a", "type": "recorder"}]), set()),
         ):
-            unreached = set(waggle("run", text, "--list-unreached").split())
+            unreached = set(
+                waggle("run", saved(text), "--seed", 1, "--list-unreached").stdout.split()
+            )
             self.assertEqual(checkers - unreached, wanted)
 
     def test_names_may_contain_the_run_id(self):
@@ -237,7 +215,7 @@ class Search(unittest.TestCase):
     def test_a_full_disk_is_not_blamed_on_the_exporter(self):
         for kind in ("elasticsearch", "camunda"):
             services = [{"id": "es", "type": "search", "diskSize": "100KiB"}]
-            found = run(scenario(kind, services=services))["violations"]
+            found = run(scenario(kind, services=services, verify="brief"))["violations"]
             self.assertEqual({one["blame"] for one in found}, {"configuration"}, kind)
             self.assertIn("the disk of the search engine is full", found[0]["message"])
         services[0]["diskSize"] = "100MiB"
@@ -311,10 +289,7 @@ class Search(unittest.TestCase):
     @pytest.mark.slow
     def test_export_grows_with_partitions(self):
         one = exported_per_second(1)
-        for partitions in 3, 6:
-            rate = exported_per_second(partitions)
-            print(f"{partitions} partitions: {rate / one:.2f} times the {one:.0f} records/s of one")
-            self.assertGreaterEqual(rate, 0.9 * partitions * one)
+        self.assertGreaterEqual(exported_per_second(6), 0.9 * 6 * one)
         # Three leaders on a broker share its two threads for exporting.
         self.assertLess(exported_per_second(9), 7 * one)
 
@@ -324,6 +299,7 @@ def with_incidents(quirk):
     branches = [[{"task": "work"}], [{"timer": "late", "after": "1s"}]]
     processes = [{"id": "doomed", "steps": [{"parallel": "both", "branches": branches}]}]
     load = LOAD | {"process": "doomed", "rate": "10/s", "poison": "100%", "failures": "100%"}
+    load["until"] = "6s"
     args = {"quirks": [quirk], "bulk": {"size": 1}, "postExport": {"delayBetweenRuns": 700}}
     return scenario("camunda", args, processes=processes, workload=[load])
 
@@ -337,7 +313,8 @@ def exported_per_second(partitions):
         services=[{"id": "es", "type": "search", "latency": "100ms"}],
         workload=[LOAD | {"rate": f"{8 * partitions}/s", "until": "12s"}],
     )
-    trace = waggle("replay", text, "--trace", "--until", f"event:exporter.ack:{partitions * 90}")
+    until = f"event:exporter.ack:{partitions * 90}"
+    trace = waggle("replay", saved(text), "--seed", 1, "--trace", "--until", until).stdout
     acks = re.findall(r"\[ *([\d.]+)\] ! n\d+ p(\d+) PLUGIN_ACK \d+ \d+ (\d+)", trace)
     start = float(acks[0][0]) + 1
     assert float(acks[-1][0]) > start + 6

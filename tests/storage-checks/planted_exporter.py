@@ -8,8 +8,9 @@ loses a row. `types` limits it to the events of those value types."""
 import sqlite3
 import sys
 
-sys.path.append(f"{sys.path[0]}/../lib")
-from lean import dumps, loads  # type: ignore
+sys.path += [f"{sys.path[0]}/../{name}" for name in ("kit", "lib")]
+import host  # type: ignore
+from lean import Stream, Url, dumps  # type: ignore
 
 SCHEMA = """
 PRAGMA synchronous = OFF;
@@ -27,6 +28,19 @@ def unescaped(value):
     import json  # noqa: PLC0415 (slow to load, and rarely needed)
 
     return json.dumps(value, ensure_ascii=False)
+
+
+def post(url, body):
+    """Loading `urllib` would take longer than the rest of the process."""
+    head = f"POST /{url.database} HTTP/1.1\r\nHost: {url.host}:{url.port}\r\nConnection: close\r\n"
+    head += f"Content-Type: application/x-ndjson\r\nContent-Length: {len(body)}\r\n\r\n"
+    stream = Stream(url.host, url.port, 60)
+    stream.sendall(head.encode() + body)
+    status = stream.readline()
+    while stream.receive():
+        pass
+    stream.close()
+    assert status[9:10] == b"2", status
 
 
 class Exporter:
@@ -128,20 +142,15 @@ class Exporter:
         return [{"do": "ack", "position": last}]
 
     def post(self):
-        from urllib import request  # noqa: PLC0415 (slow to load, and rarely needed)
-
         lines = [unescaped(record) + "\n" for record in self.pending]
-        headers = {}
         if self.args["url"].endswith("/_bulk"):
-            headers = {"Content-Type": "application/x-ndjson"}
             for i, record in enumerate(self.pending):
                 target = {"_index": "records", "_id": f"{self.partition}-{record['position']}"}
                 lines[i] = dumps({"index": target}) + "\n" + lines[i]
         lines = lines[1:] if self.args.get("losesFirst") and len(lines) > 1 else lines
         lines += self.summaries()
         body = "".join(lines).encode(self.args.get("charset", "utf-8"), "replace")
-        post = request.Request(self.args["url"], body, headers)
-        request.build_opener(request.ProxyHandler({})).open(post, timeout=10).close()
+        post(Url(self.args["url"]), body)
 
     def summaries(self):
         kind = self.args.get("summary")
@@ -170,24 +179,22 @@ class Exporter:
         return actions
 
 
-def serve():
-    instances = {}
-    for line in sys.stdin.buffer:
-        call = loads(line)
-        answer = {"call": call["call"], "result": "ok"}
-        if call["do"] == "configure":
-            instances[call["instance"]] = Exporter(call)
-            answer["features"] = ["instances"]
-            types = call["args"].get("types")
-            answer["actions"] = [{"do": "filter", "recordTypes": ["EVENT"], "valueTypes": types}]
-        elif call["do"] == "open":
-            instances[call["instance"]].open()
-        elif call["do"] == "export":
-            answer["actions"] = instances[call["instance"]].export(call["record"])
-        elif call["do"] == "timer":
-            instances[call["instance"]].now = call["now"]
-            answer["actions"] = instances[call["instance"]].flush()
-        print(dumps(answer), flush=True)
+INSTANCES = {}
 
 
-serve()
+def respond(call):
+    if call["do"] == "configure":
+        INSTANCES[call["instance"]] = Exporter(call)
+        wanted = {"recordTypes": ["EVENT"], "valueTypes": call["args"].get("types")}
+        return {"features": ["instances"], "actions": [{"do": "filter", **wanted}]}
+    if call["do"] == "open":
+        INSTANCES[call["instance"]].open()
+    elif call["do"] == "export":
+        return INSTANCES[call["instance"]].export(call["record"])
+    elif call["do"] == "timer":
+        INSTANCES[call["instance"]].now = call["now"]
+        return INSTANCES[call["instance"]].flush()
+    return []
+
+
+host.serve_calls(respond)

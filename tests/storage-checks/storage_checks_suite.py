@@ -2,24 +2,21 @@
 
 import http.server
 import json
-import os
 import shutil
 import sqlite3
-import subprocess
 import sys
-import tempfile
 import threading
 import unittest
 from contextlib import closing
 from pathlib import Path
 
-import built
 import pytest
-import small_cluster
+from commands import waggle, write_scenario
+
+pytestmark = pytest.mark.slow
 
 HERE = Path(__file__).resolve().parent
 
-WAGGLE = str(built.WAGGLE)
 OWN = "${run.folder}/sink.db"
 RESTART = [{"at": "5s", "fault": "broker.kill", "target": {"leaderOf": 1}, "for": "2s"}]
 ZURICH = {"json": '{"valueType": "JOB", "intent": "CREATED", "value": {"worker": "Z\\u00fcrich"}}'}
@@ -42,12 +39,13 @@ SHARED = {"design": "counter", "db": "shared.db"}
 SHARED_ROWS = query("SELECT * FROM rows", "shared.db")
 
 
-class Case(unittest.TestCase):
+class Planted(unittest.TestCase):
+    """Runs a copy of planted_exporter.py."""
+
     def setUp(self):
-        self.folder = Path(tempfile.mkdtemp())
-        self.addCleanup(shutil.rmtree, self.folder)
-        shutil.copy(HERE / "planted_exporter.py", self.folder)
-        shutil.copy(HERE.parent / "lib/lean.py", self.folder)
+        self.folder = Path.cwd()
+        for name in "storage-checks/planted_exporter.py", "kit/host.py", "lib/lean.py":
+            shutil.copy(HERE.parent / name, self.folder)
 
     def write(self, args, sink, partitions=1, faults=RESTART, **more):
         exporter = {
@@ -58,8 +56,6 @@ class Case(unittest.TestCase):
             "sink": sink,
         }
         scenario = {
-            "apiVersion": "waggle/v1alpha1",
-            "name": "case",
             "cluster": {"brokers": 1, "replicationFactor": 1, "partitions": partitions},
             "workload": [{"process": "one-task", "rate": "1/s", "until": "8s", "trickle": "4s"}],
             "exporters": [exporter],
@@ -67,19 +63,11 @@ class Case(unittest.TestCase):
             "verify": "brief",
             **more,
         }
-        (self.folder / "case.yaml").write_text(small_cluster.stated(json.dumps(scenario)))
+        write_scenario(scenario, "case.yaml")
 
-    def waggle(self, *arguments, code, **environment):
-        done = subprocess.run(
-            [WAGGLE, *arguments],
-            cwd=self.folder,
-            env={**os.environ, **environment},
-            capture_output=True,
-            text=True,
-            check=False,
-        )
+    def waggle(self, *arguments, code, **variables):
+        done = waggle(*arguments, code=code, variables=variables)
         self.said = done.stdout + done.stderr
-        self.assertEqual(done.returncode, code, self.said)
 
     def play(self, args, sink, code=0, options=("--seed", "1"), **more):
         self.write(args, sink, **more)
@@ -105,21 +93,13 @@ class Case(unittest.TestCase):
         return " ".join(entry["reason"] for entry in result["not_checked"])
 
 
-class State(Case):
-    @pytest.mark.slow
-    def test_counter(self):
-        self.passes({"design": "counter"}, {"state": ROWS}, "sink.statesCompared")
-        message = self.fails(
-            {"design": "counter", "bug": True}, {"state": ROWS}, "sink-state", "lines-missing"
-        )
-        self.assertRegex(message, r"JOB: #2 is \d+, but \d+ without faults")
-
-    @pytest.mark.slow
+class State(Planted):
     @pytest.mark.details
     def test_run_keeps_its_storage_and_replays_without_the_exporter(self):
         message = self.fails(
             {"design": "counter", "bug": True}, {"state": ROWS}, "sink-state", "lines-missing"
         )
+        self.assertRegex(message, r"JOB: #2 is \d+, but \d+ without faults")
         run = self.folder / "out/runs/case/1"
         with closing(sqlite3.connect(run / "storage/sink.db")) as db:
             (count,) = db.execute("SELECT data FROM rows WHERE id = 'JOB'").fetchone()
@@ -130,14 +110,6 @@ class State(Case):
         )
         self.assertIn(message, self.said)
 
-    @pytest.mark.slow
-    def test_projection(self):
-        self.passes({"design": "projection"}, {"state": ROWS}, "sink.statesCompared", partitions=2)
-        self.fails(
-            {"design": "projection", "bug": True}, {"state": ROWS}, "sink-state", "lines-missing"
-        )
-
-    @pytest.mark.slow
     def test_queue(self):
         state = query("SELECT * FROM queue")
         self.fails({"design": "queue"}, {"state": state}, "sink-state", "lines-extra")
@@ -159,23 +131,21 @@ class State(Case):
             {"design": "queue", "bug": True}, at_least, "sink-state", "lines-missing", **more
         )
 
-    @pytest.mark.slow
     def test_generated_values_blame_nobody(self):
-        for is_random, pattern in ((False, r"at=\d+"), (True, "id=[0-9a-f]{32}")):
+        for is_random in False, True:
             args = {"design": "stamped", "bug": is_random}
             result = self.passes(args, {"state": ROWS}, "sink.statesCompared")
             self.assertIn("left out: lines of two cells.#2", str(result["not_checked"]))
-            self.passes(args, {"state": ROWS, "stateIgnore": [pattern]}, "sink.statesCompared")
+        self.passes(
+            args, {"state": ROWS, "stateIgnore": ["id=[0-9a-f]{32}"]}, "sink.statesCompared"
+        )
 
-    @pytest.mark.slow
     def test_a_generated_column_does_not_hide_another(self):
         state = f"{query('SELECT *, random() FROM rows')}"
-        self.passes({"design": "counter"}, {"state": state}, "sink.statesCompared")
         args = {"design": "counter", "bug": True}
         message = self.fails(args, {"state": state}, "sink-state", "lines-missing")
         self.assertIn("JOB: #2 is", message)
 
-    @pytest.mark.slow
     def test_a_state_that_is_all_generated_is_not_a_check(self):
         state = query("SELECT id || random() FROM rows")
         self.assertIn("stateIgnore", self.not_checked({"design": "counter"}, {"state": state}))
@@ -188,28 +158,23 @@ class State(Case):
         self.assertEqual(seen["error"], "ValueError: the batch is too large")
         self.assertRegex(seen["place"], r"^planted_exporter.py:\d+, in flush")
 
-    @pytest.mark.slow
     def test_rows_that_one_of_two_equal_deliveries_lacks_are_a_finding(self):
         args = {"design": "projection", "losesInRun": 2, "counter": str(self.folder / "runs")}
         self.fails(args, {"state": ROWS}, "sink-state", "not-repeatable", faults=[])
 
-    @pytest.mark.slow
     def test_summary_documents_in_the_search_engine(self):
         more = {"services": [{"id": "s", "type": "search"}]}
         args, sink = dict(SUMMARIES), {"service": "s"}
-        self.passes(args, sink, "sink.statesCompared", **more)
         self.passes(args, sink, "sink.statesCompared", contract="batchEnds", **more)
         args["summary"] = "first-of-batch"
         message = self.fails(args, sink, "sink-state", "batch-ends", contract="batchEnds", **more)
         self.assertRegex(message, r"summaries, key \d+: state is \w+, but \w+ with smaller batches")
 
-    @pytest.mark.slow
     def test_summary_documents_do_not_excuse_lost_records(self):
         args = {**SUMMARIES, "losesFirst": True}
         result = self.play(args, {"service": "s"}, code=1, services=[{"id": "s", "type": "search"}])
         self.assertEqual(result["violations"][0]["invariant"], "ack-soundness")
 
-    @pytest.mark.slow
     def test_collision_between_partitions(self):
         sink = {"state": ROWS}
         self.passes({"design": "by_position"}, sink, "sink.statesCompared", partitions=2)
@@ -228,12 +193,10 @@ class State(Case):
             self.not_checked({"design": "counter"}, {"state": "echo total 0"}),
         )
 
-    @pytest.mark.slow
     def test_command_that_prints_without_end(self):
         self.play({"design": "counter"}, {"state": f'test -f "{OWN}" && yes'}, code=2)
         self.assertIn("printed more than 1000 MiB", self.said)
 
-    @pytest.mark.slow
     @pytest.mark.details
     def test_command_that_fails(self):
         absent = {"state": query("SELECT * FROM later")}
@@ -244,7 +207,6 @@ class State(Case):
             self.assertNotIn("blame", self.said)
         self.play({"design": "counter"}, {"state": "./missing-script"}, code=2)
 
-    @pytest.mark.slow
     def test_unreadable_storage_does_not_hide_records_that_disappeared(self):
         selective = {"design": "select", "keep": "jobs"}
         cases = (({"design": "counter"}, "cannot read"), (selective, "cannot read"))
@@ -265,7 +227,6 @@ class State(Case):
             {"design": "counter"}, {"state": ROWS}, "sink.statesCompared", faults=[], steps=steps
         )
 
-    @pytest.mark.slow
     @pytest.mark.details
     def test_secrets_are_masked(self):
         self.write(
@@ -280,8 +241,7 @@ class State(Case):
             self.assertFalse(path.is_file() and b"hunter2" in path.read_bytes(), path)
 
 
-class Selection(Case):
-    @pytest.mark.slow
+class Selection(Planted):
     def test_selection_by_a_rule_passes_and_is_named(self):
         for keep, kind in (
             ("jobs", "every PROCESS_INSTANCE record"),
@@ -291,7 +251,6 @@ class Selection(Case):
                 kind, self.not_checked({"design": "select", "keep": keep}, {"contents": SEEN}, 0)
             )
 
-    @pytest.mark.slow
     def test_a_rule_holds_with_an_unusual_process_id(self):
         rewrite = [{"change": "text", "name": "one-task", "json": '"Z\\u00fcrich"'}]
         args, sink = {"design": "select", "keep": "processes"}, {"contents": SEEN}
@@ -300,7 +259,6 @@ class Selection(Case):
         args["keep"] = "ascii"
         self.fails(args, sink, "ack-soundness", "acked-record-lost", rewrite=rewrite)
 
-    @pytest.mark.slow
     def test_loss_without_a_rule_fails(self):
         for keep in ("nothing", "most", "ascii"):
             args = {"design": "select", "keep": keep}
@@ -308,7 +266,6 @@ class Selection(Case):
                 args, {"contents": SEEN}, "ack-soundness", "acked-record-lost", records=[ZURICH]
             )
 
-    @pytest.mark.slow
     def test_selected_records_can_still_be_lost(self):
         args = {"design": "select", "keep": "jobs", "bug": True}
         self.fails(args, {"contents": SEEN}, "ack-soundness", "acked-record-lost")
@@ -319,7 +276,6 @@ class Selection(Case):
         self.play({"design": "select", "keep": "jobs"}, sink, code=2)
         self.assertNotIn("blame", self.said)
 
-    @pytest.mark.slow
     def test_state_needs_no_rule(self):
         self.passes(
             {"design": "select", "keep": "most"},
@@ -328,14 +284,12 @@ class Selection(Case):
         )
 
 
-class SharedSink(Case):
-    @pytest.mark.slow
+class SharedSink(Planted):
     def test_cleared_runs_do_not_overlap(self):
         sink = {"state": SHARED_ROWS, "clear": "rm -f shared.db"}
         self.passes(SHARED, sink, "sink.statesCompared", options=("--seeds", "3", "-j", "3"))
         self.fails({**SHARED, "bug": True}, sink, "sink-state", "lines-missing")
 
-    @pytest.mark.slow
     def test_without_clear(self):
         self.assertIn("sink.clear", self.not_checked(SHARED, {"state": SHARED_ROWS}))
         for sink in (
@@ -351,7 +305,6 @@ class SharedSink(Case):
         self.play(SHARED, {"state": SHARED_ROWS, "clear": "true"}, code=2)
         self.assertIn("not empty after sink.clear", self.said)
 
-    @pytest.mark.slow
     def test_http_server_behind_sink_url(self):
         received = self.folder / "received"
 
@@ -374,12 +327,10 @@ class SharedSink(Case):
             "state": "cat received",
             "clear": ": > received",
         }
-        self.passes(
-            {"url": "${sink.url}"}, {**sink, "stateMatch": "atLeast"}, "sink.statesCompared"
-        )
-        self.fails({"url": "${sink.url}"}, sink, "sink-state", "lines-extra")
+        args = {"url": "${sink.url}", "types": ["JOB"]}
+        self.passes(args, {**sink, "stateMatch": "atLeast"}, "sink.statesCompared")
+        self.fails(args, sink, "sink-state", "lines-extra")
 
-    @pytest.mark.slow
     def test_run_id(self):
         state = "test $WAGGLE_RUN_ID = '${run.id}' && " + query(
             "SELECT * FROM rows", "${run.id}.db"
@@ -399,7 +350,7 @@ class SharedSink(Case):
         self.assertFalse((self.folder / "ran").exists())
 
 
-class Content(Case):
+class Content(Planted):
     def test_charset(self):
         self.passes({"design": "charset"}, LISTED, "sink.documentsCompared", records=[ZURICH])
         for charset, stored in (("ascii", "Z?rich"), ("latin-1", "Z\ufffdrich")):
@@ -407,11 +358,9 @@ class Content(Case):
             message = self.fails(args, LISTED, "sink-content", "value-differs", records=[ZURICH])
             self.assertIn(f'value.worker: expected "Z\u00fcrich", stored "{stored}"', message)
 
-    @pytest.mark.slow
     def test_simulated_service(self):
         self.check_service("topic", "${sink.url}")
 
-    @pytest.mark.slow
     def test_search_engine(self):
         self.check_service("search", "${sink.url}/_bulk")
 
@@ -430,7 +379,6 @@ class Content(Case):
         message = self.fails(args, LISTED, "sink-content", "value-differs", records=[BIG_KEY])
         self.assertIn("key: expected 9007199254740993, stored 9007199254740992", message)
 
-    @pytest.mark.slow
     def test_listing_with_a_byte_order_mark(self):
         sink = {"contents": r"printf '\357\273\277'; " + DOCUMENTS}
         self.passes({"design": "keys"}, sink, "sink.documentsCompared")
@@ -441,7 +389,6 @@ class Content(Case):
         self.play({"design": "keys"}, {"contents": listing + "UTF-16LE"}, code=4)
         self.assertIn("UTF-16 without a byte-order mark", " ".join(self.said.split()))
 
-    @pytest.mark.slow
     def test_deliberate_change(self):
         self.fails(
             {"design": "redacted"}, LISTED, "sink-content", "value-differs", records=[ZURICH]

@@ -39,10 +39,16 @@ class ReplayCommands(Project):
             self.scenario(self.library(isolate=isolate), faults=KILL)
             self.check_all_formats("replay")
 
+    @pytest.mark.slow
+    @pytest.mark.finds_causes
+    @pytest.mark.shrinks_and_repeats
     def test_a_crash_that_leaves_no_complete_recording(self):
         self.scenario(self.program(id="p"), self.library(args={"mode": "crash"}))
         self.check_all_formats("run")
 
+    @pytest.mark.slow
+    @pytest.mark.finds_causes
+    @pytest.mark.shrinks_and_repeats
     def test_built_in_exporters_with_a_real_sink(self):
         url, _ = self.server(lambda _: (503, "{}", {}))
         for kind in ("elasticsearch", "camunda", "webhook"):
@@ -66,6 +72,9 @@ class ReplayCommands(Project):
         self.assertEqual(self.shell("diff -r one two").stdout, "")
         self.assertIn("found two/runs/", self.waggle(replay, 2).stderr)
 
+    @pytest.mark.slow
+    @pytest.mark.finds_causes
+    @pytest.mark.shrinks_and_repeats
     def test_after_a_merge(self):
         self.scenario(self.program("raise OSError()"))
         self.run_it(1)

@@ -51,6 +51,9 @@ class Secrets(Project):
     def seen(self):
         return json.loads((self.root / "tests/seen").read_text())
 
+    @pytest.mark.slow
+    @pytest.mark.finds_causes
+    @pytest.mark.shrinks_and_repeats
     def test_a_secret_in_a_kept_xml_or_properties_file(self):
         self.env["A"] = f"{WORD}&<>\"'\u00e9=:#!\\{WORD}"
         on_open = (
@@ -260,6 +263,9 @@ class Behaviour(Project):
             runs.append(re.sub(r'"message": "(\\.|[^"])*"', "", json.dumps(run | {"wall_ns": 0})))
         self.assertEqual(*runs)
 
+    @pytest.mark.slow
+    @pytest.mark.finds_causes
+    @pytest.mark.shrinks_and_repeats
     def test_a_user_name_is_not_blanked_in_responses(self):
         about = '{"version":{"distribution":"opensearch"},"errors":false}'
         url, requests = self.server(lambda _: (200, about, {}))

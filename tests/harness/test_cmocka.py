@@ -72,18 +72,21 @@ def run_folders():
     return list(Path().glob("waggle-out/*"))
 
 
+@pytest.mark.slow
 def test_a_plain_test_takes_any_seed_and_fails_on_a_gap(cmocka):
     assert "OK ] plain_failover" in cmocka("plain_failover")
     assert len(run_folders()) == 1
     assert "no backup 9" in cmocka("plain_ignored_step", code=1)
 
 
+@pytest.mark.slow
 def test_a_plain_test_prints_the_command_of_a_failure(cmocka):
     lost = cmocka("plain_outage", code=1, rest=driving.build_careless_exporter())
     assert "FAILED  ] plain_outage" in lost and "waggle replay" in lost
     assert "waggle replay" in cmocka("plain_late_assertion", code=1)
 
 
+@pytest.mark.slow
 def test_a_failure_in_the_teardown_of_a_group_fails_the_program(cmocka):
     cmocka("plain_nothing")
     assert LOSS in cmocka("plain_nothing", code=1, rest=driving.build_careless_exporter())
@@ -133,6 +136,7 @@ def test_an_exporter_with_a_sanitizer_can_be_driven(cmocka, isolate):
     assert "heap-buffer-overflow" in cmocka("outage", code=1, rest=build(driving.FLUSH, overflow))
 
 
+@pytest.mark.slow
 def test_the_xml_has_the_line_the_finding_and_a_command(failure, waggle):
     text = failure("outage", rest=driving.build_careless_exporter())
     assert place_of("the verdict") in text and LOSS in text
@@ -141,6 +145,7 @@ def test_the_xml_has_the_line_the_finding_and_a_command(failure, waggle):
     assert place_of("the typo") in failure("plain_typo")
 
 
+@pytest.mark.slow
 def test_a_long_failure_keeps_its_commands_on_the_console(cmocka):
     noise = 'for (int i = 0; i < 20; i++) fprintf(stderr, "%070d\\n", i);'
     crash = f"{driving.FLUSH} if (result != 0) {{ {noise} *(volatile int *)8 = 1; }}"
@@ -149,6 +154,7 @@ def test_a_long_failure_keeps_its_commands_on_the_console(cmocka):
     assert "Exporter mine crashed" in printed and "to repeat this test with seed 1" in printed
 
 
+@pytest.mark.slow
 def test_the_xml_of_a_plain_test_has_the_finding_too(failure):
     assert LOSS in failure("plain_outage", rest=driving.build_careless_exporter())
     assert "sink.dwn" in failure("plain_typo")
@@ -160,11 +166,13 @@ def test_a_message_cannot_control_the_terminal_or_githubs_runner(cmocka):
     assert not any(each in printed for each in ("##[", "##vso[", "\x9b", "\u202e"))
 
 
+@pytest.mark.slow
 def test_finish_repeats_a_failed_check(cmocka):
     assert LOSS in cmocka("expects_a_loss", rest=driving.build_careless_exporter())
     assert not run_folders()
 
 
+@pytest.mark.slow
 def test_tap_has_the_finding_in_comments(cmocka):
     rest = driving.build_careless_exporter()
     printed = cmocka("outage", code=1, rest=rest, CMOCKA_MESSAGE_OUTPUT="tap")
@@ -179,6 +187,7 @@ def test_the_macro_fails_an_incomplete_run_unless_that_is_allowed(cmocka, failur
     assert "takes one of" in failure("ignored_step", "--allow violation")
 
 
+@pytest.mark.slow
 def test_a_fault_must_act_with_one_of_the_seeds(cmocka, failure):
     assert "store.away" in failure("hits_with_seed_2", "--allow failed_step")
     printed = cmocka("hits_with_seed_2", "--allow failed_step", WAGGLE_SEEDS="3")
@@ -200,6 +209,7 @@ def test_a_limit_must_apply_to_one_of_the_seeds(cmocka, failure):
     assert "applied to no run" in failure(*test, rest=limit % "cleanupDelay")
 
 
+@pytest.mark.slow
 def test_the_macro_fails_a_test_that_checks_nothing(failure):
     text = failure("forgets_to_finish", rest=driving.build_careless_exporter())
     assert "ended before it called" in text and place_of("the start") in text
@@ -240,6 +250,7 @@ def test_the_working_folder_need_not_be_writable(cmocka, folder):
     assert f"{folder}/tmp/" in cmocka("plain_late_assertion", code=1, TMPDIR=str(folder / "tmp"))
 
 
+@pytest.mark.slow
 def test_a_test_can_change_settings_and_the_path_of_its_plugin(cmocka, failure, waggle, folder):
     rest = driving.build_careless_exporter()
     Path("libmine.so").rename("my build, 2.so")

@@ -142,6 +142,7 @@ def draw_operation(draw):
     )
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("seed", range(1, 301 if cases.CAMPAIGN else 5))
 def test_a_random_driven_run_equals_its_saved_scenario(drive, waggle, seed):
     draw = random.Random(seed)
@@ -189,6 +190,7 @@ def test_an_exceeded_tolerance_has_the_line_of_the_saved_file(drive):
     assert lines[exceeded["line"] - 1] == "tolerate:"
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     "fault",
     [
@@ -211,6 +213,7 @@ def test_an_ended_fault_is_saved_with_its_duration(drive, waggle, fault):
     assert_replays(waggle, saved_by(done))
 
 
+@pytest.mark.slow
 def test_the_growth_of_a_sink_is_measured_for_as_long_as_the_test_drives(drive, waggle):
     scenario = SCENARIO.replace("5/s, until: 40s", "1/s")
     for duration, is_measured in ("2s", False), ("9s", True), ("80s", True):
@@ -219,6 +222,7 @@ def test_the_growth_of_a_sink_is_measured_for_as_long_as_the_test_drives(drive, 
         assert_replays(waggle, saved)
 
 
+@pytest.mark.slow
 def test_an_outage_lasts_until_the_disk_is_full(drive, waggle):
     scenario = SCENARIO.replace("5/s, until: 40s", "2/s")
     scenario = scenario.replace("partitions: 2", "partitions: 1, disk: { size: 16MiB }")
@@ -260,6 +264,7 @@ def test_each_stored_position_is_transferred_once(drive):
     assert sum(received for received, _ in calls) < 6 * len(positions) + 200 * len(calls)
 
 
+@pytest.mark.slow
 def test_stored_positions_follow_a_sink_that_loses_records(drive):
     rest = """services: [{ id: pager, type: search }]
 exporters: [{ id: mine, type: elasticsearch, args: { bulk: { size: 10 } } }]
@@ -294,6 +299,7 @@ def test_the_position_follows_an_acknowledgement_after_a_delay(drive):
     assert after[3] > before[3]
 
 
+@pytest.mark.slow
 def test_the_retention_of_backups_is_checked_until_the_test_deletes_one(drive, waggle):
     scenario = SCENARIO.replace("store: simulated", "store: simulated, every: 5s, keep: 6s")
     saved = saved_by(drive("for", "25s", *FINISH, scenario=scenario))
@@ -376,6 +382,7 @@ def test_an_idle_fault_fails_the_run(drive):
     assert re.search(r"idle_fault: .*store\.away", done.stderr), done.stderr
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("isolate", ["none", "process"])
 def test_the_documents_of_an_exporter_can_be_read(drive, waggle, isolate):
     exporter = build_exporter("", "").replace("args:", f"isolate: {isolate}, args:")
@@ -409,6 +416,7 @@ expect: [{ that: figure, name: lost, max: 100 }]
     assert "before the run has finished; it has: heartbeats" in early.stderr
 
 
+@pytest.mark.slow
 def test_reading_a_search_engine_changes_nothing(drive, waggle):
     rest = """services: [{ id: pager, type: search }]
 exporters: [{ id: mine, type: elasticsearch }]
@@ -418,6 +426,7 @@ exporters: [{ id: mine, type: elasticsearch }]
     assert_replays(waggle, saved_by(done))
 
 
+@pytest.mark.slow
 def test_the_metrics_of_an_exporter_can_be_read(drive):
     count = 'mine->host->metric(mine->ctx, (struct wg_exporter_str){"flushes", 7}, 1);'
     read = ("metric", "flushes")
@@ -559,6 +568,7 @@ def test_a_jar_can_be_driven(drive, waggle):
     assert_replays(waggle, saved_by(done))
 
 
+@pytest.mark.slow
 def test_a_violation_replays_shrinks_and_has_a_page(drive, waggle):
     exporter = driving.build_careless_exporter()
     operations = ["for", "5s", "step", "{ do: takeSnapshot }", "inject", "{ fault: sink.down }"]
@@ -573,6 +583,7 @@ def test_a_violation_replays_shrinks_and_has_a_page(drive, waggle):
     assert "sink.down" in small and "takeSnapshot" not in small
 
 
+@pytest.mark.slow
 def test_a_crash_fails_the_test_and_replays(drive, waggle):
     exporter = build_exporter(FLUSH, f"{FLUSH} if (result != 0) *(volatile int *)8 = 1;")
     done = drive("for", "5s", "inject", "{ fault: sink.down }", "for", "9s", code=1, rest=exporter)
@@ -604,6 +615,7 @@ def live_api(*options, rest=RECORDER, code=0):
     assert server.returncode == code
 
 
+@pytest.mark.slow
 def test_the_routes_over_http(waggle):
     with live_api("--set", "workload.rate=4/s") as (_, printed):
         address = printed.removesuffix("/actuator")
@@ -625,6 +637,7 @@ def test_the_routes_over_http(waggle):
     assert_replays(waggle, Path("out/scenarios/orders.yaml"))
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("fault", "options", "verdict", "code"),
     [
@@ -666,6 +679,7 @@ def test_the_password_of_a_private_server_is_only_in_a_private_file():
     assert not file.exists()
 
 
+@pytest.mark.slow
 def test_the_verdict_counts_a_crash_that_no_call_has_noticed():
     report = r"==1==ERROR: AddressSanitizer: heap-use-after-free on address 0x8\nREAD thread T1\n"
     rest = build_exporter(FLUSH, f'{FLUSH} fputs("{report}", stderr);', "-include", "stdio.h")

@@ -31,6 +31,7 @@ def scenario(bench, old="", new="", encoding="utf-8"):
     return bench.write("typed.yaml", SCENARIO.replace(old, new).encode(encoding))
 
 
+@pytest.mark.slow
 def test_one_scenario_in_many_spellings(bench):
     def trace(path):
         out, _ = bench.run("replay", path, "--seed", "1", "--trace", "--run-timeout", "1m30s")

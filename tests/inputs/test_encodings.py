@@ -15,7 +15,7 @@ from commands import waggle
 from correct_exporters import compile_plugin
 from wire_suite import ENTRY, RECORD
 
-pytestmark = pytest.mark.no_extra_runs
+pytestmark = pytest.mark.slow
 
 BASELINES = ROOT / "tests/kit/baselines"
 SCENARIO = """apiVersion: waggle/v1alpha1

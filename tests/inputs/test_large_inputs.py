@@ -36,6 +36,7 @@ def scenario_with(**keys):
     return write_scenario(scenario | keys, small=False)
 
 
+@pytest.mark.slow
 def test_a_collection_larger_than_one_batch_completes(waggle):
     Path("many.bpmn").write_text(MODEL)
     load = {"process": "many", "burst": {"size": 1, "every": "2s"}, "until": "3s"}
@@ -52,6 +53,7 @@ def test_a_share_of_a_large_disk_is_kept_free(waggle):
     assert (run["usage"]["disk_bytes"], run["usage"]["reserve_bytes"]) == (512 << 40, 256 << 40)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("how", ["boundary", "cancel"])
 def test_thousands_of_children_are_terminated(waggle, how):
     """With 1 MiB segments, they do not fit into one batch."""
@@ -78,6 +80,7 @@ def test_thousands_of_children_are_terminated(waggle, how):
     assert run["records"]["committed"] > 5000 * (5 + 4)
 
 
+@pytest.mark.slow
 def test_capacity_keeps_the_size_of_a_large_disk(waggle):
     cluster = {"brokers": 1, "replicationFactor": 1, "disk": {"size": "64TiB"}}
     said = waggle("capacity", scenario_with(cluster=cluster)).stdout
@@ -94,6 +97,7 @@ def test_a_fault_and_an_expectation_may_name_many_tebibytes(waggle):
     waggle("run", scenario, "--seed", 1)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("mib", [70, 190, 195, 200, 205])
 def test_a_result_that_exceeds_the_memory_says_so(waggle, mib):
     run = '{"verdict":"passed","scenario":"abc","seed":1},'

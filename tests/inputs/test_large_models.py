@@ -12,7 +12,7 @@ import large_models
 import memory_cap
 import pytest
 
-pytestmark = pytest.mark.no_extra_runs
+pytestmark = pytest.mark.slow
 
 LIMIT = 4 << 20
 PADDING = "".join(f'<task xmlns="{large_models.BPMN}" id="padding{i}"/>' for i in range(300))

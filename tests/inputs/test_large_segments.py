@@ -85,6 +85,7 @@ def capped(*words, code=0):
     return commands.waggle(*words, code=code, preexec_fn=memory_cap.of(CAP_MIB))
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("file_bytes", [1 << 30, 3 << 30])
 def test_a_large_segment_is_read_with_little_memory(file_bytes):
     make_journal(1 << 30, file_bytes)
@@ -151,6 +152,7 @@ def test_an_unread_segment_gets_no_verdict(waggle, command):
     assert "recovery" not in done.stdout and "findings" not in done.stdout
 
 
+@pytest.mark.slow
 def test_a_backup_of_a_large_segment_is_verified_and_restored_with_little_memory():
     make_journal(256 << 20)
     add_backup(1, copy=os.link)

@@ -53,6 +53,7 @@ def least_mib():
     return next(mib for mib in range(8, 64) if run_within(mib, "--version").returncode == 0)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     "command",
     [
@@ -88,6 +89,7 @@ def test_the_stack_has_room_before_the_input_is_read():
     assert int(status.partition("VmStk:")[2].split()[0]) >= 512
 
 
+@pytest.mark.slow
 def test_a_worker_that_cannot_start_names_the_memory():
     Path("s.yaml").write_text(FILES["s.yaml"]())
     least = least_mib()

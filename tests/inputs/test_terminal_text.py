@@ -113,6 +113,7 @@ def scenario_with(command):
     return save("s.yaml", {**SCENARIO, "exporters": exporters})
 
 
+@pytest.mark.slow
 @pytest.mark.shrinks_and_repeats
 @pytest.mark.finds_causes
 def test_each_field_of_a_scenario():
@@ -124,6 +125,7 @@ def test_each_field_of_a_scenario():
     assert shown >= 20
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("seed", SEEDS)
 def test_each_option_and_argument_of_each_command(seed):
     page = (built.ROOT / "docs/reference/cli.md").read_text()
@@ -137,6 +139,7 @@ def test_each_option_and_argument_of_each_command(seed):
     assert tried > 50 and "mark" in said(text) and "mark" in said("run", "--" + text)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("call", "result", "seed"), [("configure", "fatal", 0), ("export", "retry", 1)]
 )
@@ -145,6 +148,7 @@ def test_what_a_program_prints_logs_and_answers(call, result, seed):
     assert said("run", scenario, "--seed", 1).count("mark") >= 2
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("form", ["text", "ndjson"])
 def test_the_trace(form):
     scenario = scenario_with(talker(hostile(0), "export", "retry"))
@@ -154,6 +158,7 @@ def test_the_trace(form):
     assert trace.count("mark") >= 3
 
 
+@pytest.mark.slow
 def test_each_attribute_of_a_model():
     text = hostile(0, [*COMMANDS, "\r", "\x9b2K", "\x85", "\x7f"])  # XML has no other controls
     workload = [{"process": "p", "rate": "2/s", "until": "3s"}]
@@ -173,6 +178,7 @@ def test_each_field_of_a_deployment():
     assert shown >= 3
 
 
+@pytest.mark.slow
 def test_each_field_of_stored_results():
     said("run", save("s.yaml", SCENARIO), "--seed", 1, "--out", "before")
     results, shown = Path("before/results.json").read_text(), 0
@@ -196,11 +202,13 @@ def test_json_keeps_its_value(waggle, seed):
     said("audit", "record.json")
 
 
+@pytest.mark.slow
 def test_ordinary_text_is_not_changed():
     text = "mark \u00e9\u20ac\t[#1] ## [a] std::map\n::1 is down"
     assert text in said("run", scenario_with(talker(text)), "--seed", 1)
 
 
+@pytest.mark.slow
 def test_only_waggles_own_annotations_act(waggle):
     scenario = scenario_with(talker(hostile(0), "export", "retry"))
     done = waggle("run", scenario, "--seed", 1, "--reporter", "github", code=1)
@@ -210,6 +218,7 @@ def test_only_waggles_own_annotations_act(waggle):
     assert ACTIVE.findall(others + done.stdout) == []
 
 
+@pytest.mark.slow
 def test_a_terminal_gets_only_waggles_own_colours():
     scenario = scenario_with(talker(hostile(0), "export", "retry"))
     screen, terminal = pty.openpty()
@@ -270,6 +279,7 @@ def test_the_trace_reaches_the_call_that_crashes():
     assert "PLUGIN_CALL" in events[-1]
 
 
+@pytest.mark.slow
 @pytest.mark.finds_causes
 @pytest.mark.shrinks_and_repeats
 def test_suggested_commands_are_quoted():
@@ -297,6 +307,7 @@ def test_suggested_commands_are_quoted():
     assert [word for words in suggested for word in words if "$(" in word and odd not in word] == []
 
 
+@pytest.mark.slow
 def test_the_timeline_keeps_the_characters_of_a_long_reason():
     command = talker('Prüfung "fehlgeschlagen" ' + "\u20ac\\" * 200, "export", "retry")
     said("run", scenario_with(command), "--seed", 1, "--out", "out")

@@ -8,6 +8,7 @@ from pathlib import Path
 
 import built
 import cases
+import pytest
 from commands import execute, must
 
 WAGGLE = str(built.WAGGLE)
@@ -102,6 +103,7 @@ class Pages(unittest.TestCase):
             "run: waggle schema --format cli > docs/reference/cli.md",
         )
 
+    @pytest.mark.slow
     def test_the_completion_is_complete(self):
         self.assertEqual(complete(""), [*COMMANDS, "help"])
         self.assertEqual(complete("help", ""), [*COMMANDS, "help"])
@@ -139,11 +141,13 @@ class Screens(unittest.TestCase):
             lines = must(WAGGLE, *topic, "-h").splitlines()
             self.assertLessEqual(len(lines), 24, topic)
 
+    @pytest.mark.slow
     def test_no_line_is_wider_than_100_columns(self):
         for topic in TOPICS:
             for line in (must(WAGGLE, *topic, "-h") + must(WAGGLE, *topic, "--help")).splitlines():
                 self.assertLessEqual(len(line), 100, topic)
 
+    @pytest.mark.slow
     def test_each_command_has_examples_whose_options_exist(self):
         for topic in TOPICS:
             examples = re.findall(r"(?m)^  waggle (.*?) +# ", must(WAGGLE, *topic, "-h"))
@@ -206,6 +210,7 @@ class Spellings(unittest.TestCase):
             self.assertEqual(done.returncode, 2, line)
             self.assertIn(advice, done.stderr)
 
+    @pytest.mark.slow
     def test_requests_are_saved_on_request(self):
         with tempfile.TemporaryDirectory() as folder:
             scenario = cases.ROOT / "scenarios/quickstart.yaml"

@@ -165,6 +165,7 @@ class Scripts(unittest.TestCase):
         command += ["--waggle", self.root / "bin/waggle"]
         return execute(*command, code=status).stdout
 
+    @pytest.mark.slow
     def test_a_search_uses_new_seeds_and_prints_a_rate_and_commands(self):
         runs = '{"verdict":"passed"},{"verdict":"skipped"},{"verdict":"failed","replay":"do %s"}'
         self.fake("bin/waggle", f"""sleep 1; printf '{{"runs":[{runs}]}}' $3; exit 1""")
@@ -173,6 +174,7 @@ class Scripts(unittest.TestCase):
         self.assertRegex(first[1], r"do \d+")
         self.assertNotEqual(first[1], second[1])
 
+    @pytest.mark.slow
     def test_a_search_keeps_the_input_that_a_fuzzer_found(self):
         (self.root / "fuzz").mkdir()
         for name in ("main", "canary", "lcov"):
@@ -191,6 +193,7 @@ class Scripts(unittest.TestCase):
         self.assertEqual([each.is_acceptable() for each in rates], [True, True, True, False])
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("module", ["bench_clients", "bench_defects", "bench_waits"])
 def test_the_benchmarks_find_the_modules_of_the_tests(module):
     source = f"import {module}, suite_modules; suite_modules.add_to_path(); import clock_suite"

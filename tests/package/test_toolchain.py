@@ -41,6 +41,7 @@ def test_the_tests_and_the_linter_use_the_python_of_the_toolchain():
     assert target in (ROOT / "ruff.toml").read_text()
 
 
+@pytest.mark.slow
 def test_a_compiler_without_c23_is_named_before_anything_is_built(folder):
     (folder / "old-cc").write_text('#!/bin/sh\nexec gcc "$@" -std=gnu17 -pedantic-errors\n')
     (folder / "old-cc").chmod(0o755)

@@ -50,6 +50,7 @@ SINGLES = {
 }
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("compiler", ["cc", "env cc"])
 def test_private_names_and_macros_stay_private(folder, compiler):
     files = SINGLES | {f"{name}_{n}": twin for name, twin in TWINS.items() for n in (1, 2)}

@@ -74,6 +74,7 @@ def capacity(made, *options, code=0):
     return done.stdout, (folder / "page.html").read_text(), answer
 
 
+@pytest.mark.slow
 def test_settings_that_keep_more_data_are_marked_as_ignored():
     exporter_flag = "ZEEBE_BROKER_EXPORTERS_CAMUNDAEXPORTER_ARGS_HISTORY_RETENTION_ENABLED"
     for file, phrase in (
@@ -267,6 +268,7 @@ def failover_of(path):
     return path.with_name("made-failover.yaml")
 
 
+@pytest.mark.slow
 @pytest.mark.details
 def test_two_regions_get_their_failover_and_failback():
     made = Made(two_regions(1, (CAMUNDA, SEARCH)), "--rate=10/m")

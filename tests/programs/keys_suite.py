@@ -58,6 +58,7 @@ def test_mistakes_in_a_brokers_file_are_named():
     refused(with_broker(BROKER + many, SEARCH), "more than 16 exporters")
 
 
+@pytest.mark.slow
 def test_a_scenario_adds_to_a_brokers_file_whose_secrets_stay_out_of_the_run_directory():
     mine = {"id": "mine", "args": {"maxSize": 2, "a.b": [3]}}
     path = with_broker(BROKER, mine, SEARCH, encoding="utf-16")
@@ -75,6 +76,7 @@ def test_a_scenario_adds_to_a_brokers_file_whose_secrets_stay_out_of_the_run_dir
         path = next(run.out.rglob("*.yaml"))
 
 
+@pytest.mark.slow
 def test_exporters_under_the_keys_of_8_8_join_the_old_ones():
     new = "camunda.data.exporters.third: { class-name: C, jar-path: a.jar, args: { a: 1 } }\n"
     path = with_broker(BROKER + new + "camunda.data.secondary-storage.type: rdbms", SEARCH)

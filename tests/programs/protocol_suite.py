@@ -62,6 +62,7 @@ def test_instances_share_the_process_of_their_broker_and_metadata_is_bytes():
     assert base64.b64decode(opened["metadataBase64"]) == bytes(range(256))
 
 
+@pytest.mark.slow
 def test_results_of_the_sink_are_told():
     run = alone("asks", faults=[SINK_DOWN]).passes()
     results = notes(run, "results")
@@ -89,6 +90,7 @@ def test_what_is_skipped_is_not_lost():
     alone("drops").finds("ack-soundness")
 
 
+@pytest.mark.slow
 def test_lines_of_other_systems_and_records_larger_than_a_pipe_pass():
     large = [{"process": "one-task", "rate": "1/s", "until": "2s", "variables": "100KiB"}]
     alone("windows", workload=large).passes()
@@ -114,6 +116,7 @@ def test_a_broken_protocol_is_named():
     alone("floods").finds("plugin-contract", "stdio-line-too-long")
 
 
+@pytest.mark.slow
 def test_a_death_is_told_in_the_programs_words():
     run = alone("raises").finds("plugin-crash", "code 1", "for position", "KeyError: 'tenant'")
     assert "Traceback" in (run.left / "exporters.txt").read_text()

@@ -8,6 +8,7 @@ import re
 from pathlib import Path
 
 import built
+import pytest
 import yaml
 
 TOP = {"cluster", "processes", "workload", "exporters", "nemesis", "steps"}
@@ -98,6 +99,7 @@ def wrong(word, entry, using):
     )
 
 
+@pytest.mark.slow
 def test_a_nemesis_scenario_uses_every_word():
     source = str(built.ROOT)
     pages = ("scenarios.md", "fault-types.md", "built-in-exporters.md")

@@ -104,6 +104,7 @@ def test_the_tables_and_the_marks_agree():
     assert not check_tables(built.ROOT)
 
 
+@pytest.mark.slow
 @pytest.mark.details
 def test_a_run_counts_its_situations(folder):
     assert not check_run(str(built.WAGGLE), folder)

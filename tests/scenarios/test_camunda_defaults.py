@@ -127,12 +127,14 @@ def test_an_upgrade_to_8_10_ends_the_variables(waggle):
     assert receipts("JOB COMPLETED") == {("8.9.0", True), ("8.10.0", False)}
 
 
+@pytest.mark.slow
 def test_the_checkers_follow_the_variables_of_listeners_and_ad_hoc_jobs(waggle):
     for name in ("ad-hoc-sub-processes", "execution-listeners"):
         path = ROOT / f"scenarios/processes/{name}.yaml"
         waggle("run", path, "--seed", 1, "--set", "cluster.version=8.10", "--set", "verify=brief")
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("cluster", "code"), [({}, 1), ({INCLUDE: True}, 0)])
 def test_an_exporter_that_reads_them_there_fails(waggle, cluster, code):
     Path("e.py").write_text(NEEDS_RECEIPT % ROOT)

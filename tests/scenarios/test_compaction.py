@@ -54,6 +54,7 @@ def test_fixed_timers_start_with_empty_segments(moment):
         assert compactions(run) == 3
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     "keys",
     [
@@ -84,6 +85,7 @@ def test_each_replica_compacts_after_a_short_load(keys):
         assert compactions(run) >= 3 and not run.get("not_checked")
 
 
+@pytest.mark.slow
 def test_a_log_is_compacted_again_after_healing():
     during = runs_of(4, steps=[EARLY_SNAPSHOT], verify="brief")
     whole = runs_of(4, steps=[EARLY_SNAPSHOT])

@@ -57,6 +57,7 @@ def test_the_copy_states_camundas_settings(runs):
     assert (cluster["disk"]["size"], copy()["anyMoment"]) == ("100GiB", "timers")
 
 
+@pytest.mark.slow
 def test_the_seed_chooses_the_phase_of_the_distribution(runs):
     """At 30s, positions have just been distributed if the timer starts with the cluster."""
     with_defaults("1/s", cluster=SMALL, faults=[KILL], expect=limit("storedTwice", 100))
@@ -68,6 +69,7 @@ def test_the_seed_chooses_the_phase_of_the_distribution(runs):
     assert max(stored_twice(runs("--set", "anyMoment=off", "--seeds", 4))) < 100
 
 
+@pytest.mark.slow
 def test_the_seed_chooses_the_phase_of_snapshots(runs):
     """With a fixed phase, no snapshot precedes the first minute, so all is delivered again."""
     with_defaults(
@@ -196,6 +198,7 @@ def test_capacity_asks_for_the_rate_of_a_deployment(waggle):
     assert "--rate" in waggle("capacity", "values.yaml", code=2).stderr
 
 
+@pytest.mark.slow
 @pytest.mark.shrinks_and_repeats
 def test_the_card_has_the_newest_version_and_states_its_settings(waggle):
     said = waggle("test", "recorder", "--only", "purge", "--format", "json").stdout

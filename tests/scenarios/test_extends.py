@@ -52,6 +52,7 @@ def drawn_layer(rng):
     )
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("seed", range(100 if cases.CAMPAIGN else 8))
 def test_a_chain_of_files_is_saved_like_their_merge(waggle, seed):
     rng = random.Random(seed)
@@ -100,6 +101,7 @@ def test_a_chain_of_nine_base_files_is_rejected(waggle):
     assert "only be written" in waggle("run", "1.yaml", "--set", "extends=9.yaml", code=2).stderr
 
 
+@pytest.mark.slow
 def test_a_shrunk_copy_needs_no_base_file(waggle):
     limit = {"that": "reached", "event": "exporter.export", "max": 1}
     write_yaml("team/base.yaml", {**BASE, "expect": [limit]})

@@ -171,6 +171,7 @@ def run(*words, code=0):
     return commands.said("run", "s.yaml", "-j", 1, "--quiet", *(words or ("--seed", 1)), code=code)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("gap", "broken", "correct"), GAPS, ids=[each[0] for each in GAPS])
 def test_a_gap_is_named_and_can_be_closed_or_tolerated(gap, broken, correct):
     write(**broken)
@@ -189,11 +190,13 @@ def test_a_fault_just_after_the_load_still_meets_its_records():
     run()
 
 
+@pytest.mark.slow
 def test_a_single_run_of_a_swarm_has_no_gap_that_waggle_drew():
     said = [waggle("swarm", "--seeds", f"{n}..{n}", "--quiet").stdout for n in (1, 2, 3)]
     assert any(re.search(r"steps? failed|known defect|no effect", each) for each in said)
 
 
+@pytest.mark.slow
 def test_a_load_of_a_whole_snapshot_period_decides_a_limit_on_the_disk():
     write(**large_log("12MiB", duration="1m"), anyMoment="off")
     assert "above its limit" in run(code=1)
@@ -226,6 +229,7 @@ def test_a_fault_that_needs_another_names_it(fault, remedy, added):
     run("--seeds", "1..5")
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("mode", ["acks-early", "loses"])
 def test_a_shrunk_scenario_passes_once_its_bug_is_fixed(mode):
     write(exporters=[{"id": "a", "type": "faulty", "args": {"mode": mode}}])
@@ -276,6 +280,7 @@ def test_an_inherited_toleration_does_not_pass_to_another_fault():
     run(code=4)
 
 
+@pytest.mark.slow
 def test_the_exact_run_of_capacity_keeps_a_tolerated_gap():
     entry = {"untested": "idle-exporter", "exporter": "b", "reason": "no incidents"}
     write(exporters=[RECORDER, INCIDENTS], tolerate=[entry])
@@ -304,6 +309,7 @@ def test_a_wrong_toleration_is_rejected(entry, error):
     assert error in run(code=2)
 
 
+@pytest.mark.slow
 def test_a_step_needs_to_succeed_in_only_one_run():
     steps = [{"at": "10s", "do": "softPauseExporting"}, {"at": "30s", "do": "resumeExporting"}]
     kill = KILL | {"target": {"followerOf": 1}, "for": "8s"}
@@ -396,6 +402,7 @@ def test_nothing_else_excuses_a_setting_without_effect(keys):
     assert "idle-setting" in run("--seed", 1, code=4)
 
 
+@pytest.mark.slow
 def test_capacity_gives_no_verdict_with_a_setting_without_effect():
     write(cluster={"preset": "zeebe", **flow(write={"limit": 10})["cluster"]}, workload=[LOAD])
     assert "has no effect" in " ".join(waggle("capacity", "s.yaml", code=4).stdout.split())

@@ -34,6 +34,7 @@ def sweep(*expect, seeds=1, code=0, **keys):
     return said("run", path, "--seeds", f"1..{seeds}", "-j", 1, "--out", "out", code=code)
 
 
+@pytest.mark.slow
 @pytest.mark.details
 def test_a_seed_without_a_fault_fails_nothing_and_hides_no_miss(waggle):
     keys = {"seeds": 6, "nemesis": RARE_FAULTS, "workload": [LOAD]}

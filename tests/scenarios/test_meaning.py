@@ -78,6 +78,7 @@ def meaning(waggle, text, code):
     return settings | {"name": None}, run["hash"]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("kind", SCENARIOS)
 def test_layout_quotes_and_names_do_not_change_the_meaning(waggle, kind):
     scenario, code = SCENARIOS[kind]
@@ -97,6 +98,7 @@ def test_the_summary_names_the_version_and_the_preset(waggle):
     assert "Camunda 8.8, preset small" in said and "Camunda 8.10, preset zeebe" in said
 
 
+@pytest.mark.slow
 @pytest.mark.shrinks_and_repeats
 def test_each_written_scenario_records_its_release(waggle):
     Path("application.yaml").write_text("zeebe.broker.cluster.clusterSize: 3\n")
@@ -120,6 +122,7 @@ def test_each_written_scenario_records_its_release(waggle):
     assert len(releases) == 1
 
 
+@pytest.mark.slow
 def test_the_templates_have_the_present_defaults(waggle):
     for path in (ROOT / "exporters/template").rglob("*.yaml"):
         [line] = [each for each in path.read_text().splitlines() if each.startswith("writtenFor:")]

@@ -44,6 +44,7 @@ def messages(waggle, code):
     return [each["message"] for each in json.loads(done.stdout)["runs"][0]["violations"]]
 
 
+@pytest.mark.slow
 @pytest.mark.finds_causes
 def test_a_cause_keeps_the_name_of_a_counter(waggle, programs):
     own_scenario(
@@ -56,6 +57,7 @@ def test_a_cause_keeps_the_name_of_a_counter(waggle, programs):
     assert "1 retries" in waggle("report", "out", "--out", "-", code=1).stdout
 
 
+@pytest.mark.slow
 def test_a_counter_that_must_stay_zero(waggle, programs):
     never = [{"that": "metric", "name": "retries", "max": 0}]
     own_scenario(programs, expect=never)
@@ -69,6 +71,7 @@ def test_a_counter_that_must_stay_zero(waggle, programs):
     assert "retrys was never reported, only retries" in messages(waggle, 1)[0]
 
 
+@pytest.mark.slow
 def test_something_that_no_run_meets_fails_only_the_whole_sweep(waggle, programs):
     own_scenario(
         programs, expect=[{"that": "metric", "name": "retries", "min": 1, "seeds": "some"}]
@@ -83,6 +86,7 @@ def test_something_that_no_run_meets_fails_only_the_whole_sweep(waggle, programs
     assert "no run met" in waggle("merge", "s", "--out", "merged", code=1).stdout
 
 
+@pytest.mark.slow
 def test_one_run_in_one_shard_is_enough(waggle, programs):
     own_scenario(
         programs,
@@ -96,6 +100,7 @@ def test_one_run_in_one_shard_is_enough(waggle, programs):
     assert "seeds: some" in Path("m/scenarios/own.yaml").read_text("utf-8")
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("service", [None, "table"])
 def test_an_assertion_reads_a_simulated_sink(waggle, programs, service):
     """The command is inherited, and so it runs beside its own file."""
@@ -117,6 +122,7 @@ def test_an_assertion_reads_a_simulated_sink(waggle, programs, service):
     assert [each["document"] for each in documents] == records
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("prefix", ["", "CMOCKA_MESSAGE_OUTPUT=TAP "])
 def test_each_failed_cmocka_test_is_a_finding(waggle, programs, prefix):
     own_scenario(programs, {"assert": f"{prefix}{programs / 'check'}"})
@@ -126,6 +132,7 @@ def test_each_failed_cmocka_test_is_a_finding(waggle, programs, prefix):
     assert prefix or "the sink has documents" in second
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("output", ["XML", "SUBUNIT"])
 def test_cmocka_fails_in_any_format_whatever_the_exit_code(waggle, programs, output):
     own_scenario(
@@ -136,6 +143,7 @@ def test_cmocka_fails_in_any_format_whatever_the_exit_code(waggle, programs, out
     assert "has_a_message" in second
 
 
+@pytest.mark.slow
 def test_inherited_variables_do_not_hide_failed_assertions(waggle, programs):
     os.environ.update(CMOCKA_MESSAGE_OUTPUT="XML", CMOCKA_XML_FILE="own.xml", PYTHONOPTIMIZE="1")
     own_scenario(programs, {"assert": f"{programs / 'check'} || true"})
@@ -144,6 +152,7 @@ def test_inherited_variables_do_not_hide_failed_assertions(waggle, programs):
     assert "totals" in messages(waggle, 1)[0]
 
 
+@pytest.mark.slow
 def test_tap_fails_whatever_the_exit_code_but_not_for_todo(waggle, programs):
     own_scenario(programs, {"assert": "echo 'not ok 1 - later # TODO'; echo 'ok 2'; echo 1..2"})
     assert not messages(waggle, 0)
@@ -172,6 +181,7 @@ def drawn_tap(rng, path=""):
     return lines, failed, has_passed
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("seed", range(300 if cases.CAMPAIGN else 8))
 def test_drawn_tap_gets_the_result_of_its_structure(waggle, programs, seed):
     rng = random.Random(seed)
@@ -190,6 +200,7 @@ def test_drawn_tap_gets_the_result_of_its_structure(waggle, programs, seed):
     assert done.returncode in (1, 2)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     "output",
     [
@@ -207,6 +218,7 @@ def test_assertions_that_skip_every_test_are_not_checked(waggle, programs, outpu
     waggle("run", "own.yaml", "--seed", 1, "--require-complete", code=1)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("output", "problem"),
     [
@@ -235,6 +247,7 @@ def test_unfinished_tests_do_not_pass_with_exit_code_zero(waggle, programs, outp
     assert not problem or problem in done.stdout + done.stderr
 
 
+@pytest.mark.slow
 def test_only_never_counts_the_load_after_healing(waggle, programs):
     limits = [{"that": "metric", "name": "records", **bound} for bound in ({"min": 1}, {"max": 0})]
     own_scenario(programs, expect=limits, verify="full", cluster={"preset": "small"})

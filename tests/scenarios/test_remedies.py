@@ -110,6 +110,7 @@ def write_without_none(keys):
     Path("s.yaml").write_text(json.dumps({k: v for k, v in scenario.items() if v is not None}))
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("name", "scenario", "remedy"), CASES)
 def test_the_printed_remedy_closes_the_gap(name, scenario, remedy):
     write_without_none(scenario)
@@ -153,6 +154,7 @@ def test_tolerating_a_fault_that_never_began(missed):
     assert "this is rare" in run()
 
 
+@pytest.mark.slow
 def test_many_compactions_need_smaller_segments():
     keys = {"workload": [LOAD | {"rate": "5/s", "until": "2m"}]}
     keys |= {"expect": [{"that": "reached", "event": "log.compacted", "min": 7}]}

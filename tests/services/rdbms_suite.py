@@ -72,6 +72,7 @@ class Flushes(unittest.TestCase):
             run = passes({key: 100, "flushInterval": "PT4M"})
             self.assertEqual(figure(run, "commits"), figure(run, "records") // 100 + 1)
 
+    @pytest.mark.slow
     def test_the_interval_limits_a_transaction(self):
         run = passes({"flushInterval": "2s"}, workload=load("10/s", "20s"))
         longer = passes({"flushInterval": "2s"}, workload=load("10/s", "40s"))
@@ -194,6 +195,7 @@ class Ranges(unittest.TestCase):
     def says(self, words, **keys):
         self.assertIn(words, self.restore(**keys)["answers"][-1]["body"])
 
+    @pytest.mark.slow
     def test_the_range_starts_before_the_position_in_the_database(self):
         self.says("from backups 2 to 5")
         self.says("from backups 3 to 5", dump=35)

@@ -234,6 +234,7 @@ class Services(Case):
         run = self.restored(built_in("recorder"), {"type": "table", "onConflict": "ignore"}, "3s")
         self.violates(run, "safe-operations", "configuration", "positions are used again")
 
+    @pytest.mark.slow
     def test_a_restore_does_not_hide_overwritten_records(self):
         same_id = poster(url="${sink.url}/records/_doc/1")
         load = [{"process": "one-task", "rate": "2/s", "from": "3s", "until": "8s"}]
@@ -260,6 +261,7 @@ class Services(Case):
         run = self.play(poster(), service={"maxMessageSize": "100B"})
         self.violates(run, "liveness", "plugin", r"413, record \d+ has \d+ bytes")
 
+    @pytest.mark.slow
     def test_a_writer_can_wait_for_the_reader_of_a_ring(self):
         ring = {"type": "ring", "capacity": 3, "readEvery": "1s"}
         self.violates(
@@ -274,6 +276,7 @@ class Reports(Case):
         self.assertEqual(run["verdict"], "passed", run["violations"])
         return run
 
+    @pytest.mark.slow
     def test_insert_only(self):
         self.violates(
             self.report("insert-only"), "liveness", "plugin", r"record \d+ was in the sink already"

@@ -193,6 +193,7 @@ class Numbers(Case):
     def limits(self, entry, column):
         return GREEN + "expect:\n" + "".join(entry % (row[0], row[column]) for row in self.LIMITS)
 
+    @pytest.mark.slow
     def test_printed_forms_mean_the_same_in_both_yaml_styles(self):
         flow = "  - { that: figure, name: %s, max: %s, because: x }\n"
         block = "  - that: figure\n    name: %s\n    max: %s\n    because: x\n"

@@ -7,6 +7,7 @@ import re
 
 import jsonschema  # type: ignore
 import junitparser  # type: ignore
+import pytest
 import yaml
 from sweep_case import FAKE, GREEN, HERE, RED, Case
 
@@ -20,6 +21,9 @@ class Faked(Case):
             (HERE / "golden" / name).write_text(text)
         self.assertEqual(text, (HERE / "golden" / name).read_text(), name)
 
+    @pytest.mark.slow
+    @pytest.mark.finds_causes
+    @pytest.mark.shrinks_and_repeats
     def test_golden_files(self):
         for name in ("a-good", "b-fails", "c-exit", "d-never-run"):
             self.scenario(name)
@@ -80,6 +84,9 @@ class Real(Case):
         self.assertEqual(failure.message, violations[0]["message"])
         self.assertIn(violations[1]["message"], failure.text)
 
+    @pytest.mark.slow
+    @pytest.mark.finds_causes
+    @pytest.mark.shrinks_and_repeats
     def test_annotations_point_to_the_line_from_any_folder(self):
         path = self.scenario("red", GREEN + "expect: [{ that: logBytes, max: 1B }]")
         wanted, options = "::error file=scenarios/red.yaml,line=6,", "--seed 1 --reporter github"

@@ -108,6 +108,7 @@ class Real(Case):
         self.write("scenarios/tools/deep.py", "x = 2\n")
         self.waggle(line, 2, "cannot resume")
 
+    @pytest.mark.slow
     def test_temporary_folders_lie_in_tmpdir(self):
         self.scenario("mine", PROGRAM)
         self.write("scenarios/mine.py", SCRIPT)

@@ -62,6 +62,9 @@ class Strictness(Case):
         self.assertTrue(said.endswith(f" 0 failed, {len(self.runs('s/2'))} skipped\n"))
         self.waggle("merge s/1 --allow-missing --require-complete --out all", 1, "not complete")
 
+    @pytest.mark.slow
+    @pytest.mark.finds_causes
+    @pytest.mark.shrinks_and_repeats
     def test_foreign_shards(self):
         for which, more, says in [
             ("2/3", "", "3 shards, not 2"),

@@ -2,6 +2,7 @@
 
 import os
 
+import pytest
 from sweep_case import GREEN, LOAD, RED, SMALL, Case
 
 PROGRAM = SMALL + LOAD + "exporters: [{ id: mine, type: stdio, command: [python3, mine.py] }]\n"
@@ -135,6 +136,9 @@ class Inputs(Case):
         ):
             self.rejected(command, "or delete the file")
 
+    @pytest.mark.slow
+    @pytest.mark.finds_causes
+    @pytest.mark.shrinks_and_repeats
     def test_a_report_replaces_an_earlier_one(self):
         self.scenario("mine")
         self.write("a.ndjson", '{"partitionId":1,"position":1}\n')

@@ -44,6 +44,7 @@ class LoadAfterHealing(Timelines):
         self.timelines(body)
         return self.runs("o")[0]
 
+    @pytest.mark.slow
     def test_it_adds_few_records_if_no_segment_can_fill(self):
         for partitions in (1, 4, 8):
             with self.subTest(partitions):
@@ -51,6 +52,7 @@ class LoadAfterHealing(Timelines):
                 self.assertIn(run["records"]["added"] // partitions, range(200, 700))
                 self.assertIn("\nverify: light\n", self.read("o/scenarios/s.yaml"))
 
+    @pytest.mark.slow
     def test_every_replica_takes_a_snapshot_and_records_follow_it(self):
         self.scenario("s", self.REALISTIC % 1 + self.FAILOVER)
         self.waggle("run scenarios/s.yaml --seeds 3 --timelines all --save-requests --out o")
@@ -66,6 +68,7 @@ class LoadAfterHealing(Timelines):
                 self.assertTrue(any(began < at < last for at in taken), taken)
             self.assertLess(last - began, 330 * SECOND)
 
+    @pytest.mark.slow
     def test_it_is_full_if_a_log_can_be_compacted(self):
         recorder = "exporters: [{ id: mine, type: recorder }]\n"
         for segment, variables, is_full in (
@@ -82,6 +85,7 @@ class LoadAfterHealing(Timelines):
                 hashes = {self.result(body + more)["hash"] for more in ("", "verify: full\n")}
                 self.assertEqual(len(hashes), 1 if is_full else 2)
 
+    @pytest.mark.slow
     def test_the_liveness_phase_is_light_too(self):
         body = self.REALISTIC % 1 + self.FAILOVER.replace(", for: 5s", "") + "heal: coreFirst\n"
         body = body.replace("broker.kill", "network.clog")
@@ -196,6 +200,7 @@ cluster:
 
 
 class Convergence(Case):
+    @pytest.mark.slow
     def test_an_election_during_the_wait_for_a_service_is_no_failure(self):
         """The cluster is at rest from about 480 s; a slow network then costs a leader its role."""
         path, seed = ROOT / "tests/sweeps/late-election/installing.yaml", 8838268563444903

@@ -32,6 +32,9 @@ class Shrink(Case):
         self.assertLessEqual(len(text.splitlines()), 15)
         return yaml.safe_load(text)
 
+    @pytest.mark.slow
+    @pytest.mark.finds_causes
+    @pytest.mark.shrinks_and_repeats
     def test_of_a_nemesis_stays_the_fault_that_crashes_the_worker(self):
         small = self.shrunk(NOISY, "plugin-crash")
         self.assertEqual([fault["fault"] for fault in small["faults"]], ["broker.stop"])
@@ -39,6 +42,9 @@ class Shrink(Case):
         self.assertEqual(small["cluster"], CLUSTER | {"brokers": 1, "replicationFactor": 1})
         self.assertNotIn("nemesis", small)
 
+    @pytest.mark.slow
+    @pytest.mark.finds_causes
+    @pytest.mark.shrinks_and_repeats
     def test_under_a_bound_only_faults_go_and_models_come_along(self):
         self.write("scenarios/loan.bpmn", (ROOT / "scenarios/processes/loan.bpmn").read_bytes())
         body = """processes: [{ bpmn: loan.bpmn }]

@@ -77,6 +77,7 @@ class Swarm(Case):
         self.assertRegex(self.waggle(f"{line} --print"), "jitter: 300ms.*snapshotChunkSize: 4KiB")
         self.waggle(f"{line} --shrink off --out o")
 
+    @pytest.mark.slow
     def test_slow_backups_may_fill_the_disks(self):
         """The log of this seed grows faster than the store takes uploads."""
         self.waggle("swarm --seed 3994602442209119 --shrink off --out o")
@@ -135,6 +136,7 @@ class Swarm(Case):
         failed = next(run for run in self.runs("merged") if run["verdict"] == "failed")
         self.shell(f"cd merged; {failed['replay']}", 1)
 
+    @pytest.mark.slow
     def test_a_program_and_its_bpmn_file_are_kept(self):
         shutil.copytree(ROOT / "exporters/template/python", self.folder / "scenarios")
         shutil.copy(ROOT / "scenarios/processes/review.bpmn", self.folder / "scenarios")
@@ -158,6 +160,7 @@ class Swarm(Case):
         self.waggle("swarm --bpmn large.bpmn --seeds 3 --out o")
         self.assertEqual([run["verdict"] for run in self.runs("o")], ["passed"] * 3)
 
+    @pytest.mark.slow
     def test_only_what_a_fault_can_cause_is_tolerated(self):
         services = "services: [{ id: es, type: search, syncEvery: 5s }]\n"
         exporters = "exporters: [{ id: records, type: elasticsearch, sink: { service: es } }, "
@@ -166,6 +169,7 @@ class Swarm(Case):
         texts = self.print_until(words, "scenarios/mine.yaml")
         self.assertNotIn('sink-duplicates, exporter: "b"', "".join(texts.values()))
 
+    @pytest.mark.slow
     @pytest.mark.details
     def test_a_failover_excuses_only_exporters_that_cannot_repair_it(self):
         self.scenario(

@@ -23,6 +23,7 @@ def test_shards_of_two_programs_from_the_same_sources_are_merged():
     assert "4 passed" in waggle("merge", "s", "--out", "all").stdout
 
 
+@pytest.mark.slow
 def test_the_fingerprint_follows_the_sources_and_not_their_folder():
     listed = built.BUILD / "sim/sweep/sources.txt"
     names = listed.read_text().strip().split(";")

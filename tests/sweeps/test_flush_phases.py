@@ -7,7 +7,7 @@ from pathlib import Path
 import pytest
 from commands import write_scenario
 
-pytestmark = pytest.mark.no_extra_runs
+pytestmark = pytest.mark.slow
 KILL = {"at": "70s", "fault": "broker.kill", "target": {"leaderOf": 1}, "for": "2s"}
 LIMIT = [{"that": "figure", "name": "storedTwice", "max": 100000}]
 
@@ -22,9 +22,10 @@ def program(start):
 
 
 def flushing(exporter, **keys):
+    rate = "1/s" if "command" in exporter else "3/s"  # fewer records vary more between seeds
     scenario = {
         "anyMoment": "timers",
-        "workload": [{"process": "one-task", "rate": "1/s", "until": "75s"}],
+        "workload": [{"process": "one-task", "rate": rate, "until": "75s"}],
         "exporters": [{"id": "mine", **exporter}],
         "faults": [KILL],
         "verify": "brief",
@@ -48,13 +49,11 @@ def test_the_phase_stays_fixed_on_request_and_in_older_scenarios(waggle, key):
     assert spread(waggle, flushing(recorder(), faults=[KILL | {"at": "50s"}], **key)) < 1.5
 
 
-@pytest.mark.slow
 def test_the_cluster_idles_for_a_timer_from_open(waggle):
     early = [KILL | {"at": "50s"}]
     assert spread(waggle, flushing(program("open"), faults=early, expect=LIMIT)) > 2
 
 
-@pytest.mark.slow
 def test_a_timer_that_a_record_starts_leaves_a_limit_on_duplicates_unproven(waggle):
     said = waggle("run", flushing(program("record"), expect=LIMIT), "--seed", 1, code=4).stdout
     assert "mine flushes every 60 s" in " ".join(said.split())

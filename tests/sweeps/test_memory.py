@@ -60,6 +60,7 @@ def results(waggle):
     return Path("out/results.json").read_text()
 
 
+@pytest.mark.slow
 def test_the_streamed_json_has_the_layout_of_one_document(waggle, results):
     printed = waggle("merge", "out", "--out", "merged", "--format", "json").stdout
     for text in results, printed, Path("out/timing.json").read_text():
@@ -67,6 +68,7 @@ def test_the_streamed_json_has_the_layout_of_one_document(waggle, results):
     assert len(json.loads(printed)["timing"]["runs"]) == 12
 
 
+@pytest.mark.slow
 def test_results_stay_in_memory_without_room_for_a_scratch_file(waggle, results):
     def limit():
         resource.setrlimit(resource.RLIMIT_FSIZE, (70_000, 70_000))
@@ -79,6 +81,7 @@ def test_results_stay_in_memory_without_room_for_a_scratch_file(waggle, results)
     assert waggle(*command).stdout == usual
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     "damage",
     [

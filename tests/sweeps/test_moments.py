@@ -56,6 +56,7 @@ def said(waggle):
     return run
 
 
+@pytest.mark.slow
 def test_a_run_equals_the_scenario_with_the_chosen_times(said):
     def write(kill, pause):
         scenario(
@@ -77,6 +78,7 @@ def test_a_run_equals_the_scenario_with_the_chosen_times(said):
         assert run["hash"] in said(f"replay a/scenarios/s.yaml --seed {run['seed']} --verbose")
 
 
+@pytest.mark.slow
 def test_seeds_cover_the_range_evenly_and_shards_agree(said):
     scenario("faults: [{ at: 0s..10s, fault: sink.down, for: 1s }]", until=1)
     said("run s.yaml --seeds 20 --out whole")
@@ -142,6 +144,7 @@ def test_the_window_is_the_longest_period_of_any_row(said, exporter, options, wi
     assert {run["replay"].split("anyMoment=")[1] for run in results("a")["runs"]} == {window}
 
 
+@pytest.mark.slow
 def test_the_worst_moment_is_named_plotted_and_replayed(said):
     scenario(f"faults: [{{ at: 1s..16s, {KILL} }}]", limit("storedTwice", 300))
     text = said("run s.yaml --seeds 8 --out a", 1)
@@ -161,6 +164,7 @@ def test_the_worst_moment_is_named_plotted_and_replayed(said):
     assert f">{worst['worst']} at {at}</text>" in plot
 
 
+@pytest.mark.slow
 def test_a_shrunk_scenario_has_the_moment_of_its_seed(said):
     scenario(f"faults: [{{ at: 8s..14s, {KILL} }}]", limit("storedTwice", 50))
     said("run s.yaml --seed 1 --out a --shrink 20s", 1)
@@ -187,6 +191,7 @@ def test_a_wrong_range_is_rejected_with_its_place(said, at, error):
     assert "s.yaml:6:16" in text and f"faults[0].at: {error}" in text
 
 
+@pytest.mark.slow
 def test_random_ranges_are_read_exactly_or_rejected(waggle):
     draw = random.Random(1)
     for _ in range(25):
@@ -211,6 +216,7 @@ def test_upgrades_keep_their_order(said):
 # --- answers that hold only for one moment
 
 
+@pytest.mark.slow
 def test_a_lucky_backup_interval_is_not_recommended(said):
     scenario(
         BACKUPS, "steps: [{ at: 26s, do: restoreBackup }]", limit("discardedTime", "6s"), until=30
@@ -221,6 +227,7 @@ def test_a_lucky_backup_interval_is_not_recommended(said):
     assert "1 of 3 values" in text and "namely 4s" in text and "caveat" not in text
 
 
+@pytest.mark.slow
 def test_varied_times_must_span_the_period_of_an_exporter(said):
     scenario(f"faults: [{{ at: 1s, {KILL} }}]", IDLE_DELAY, until=3)
     vary = f"run s.yaml --seed 1 --vary {DELAY}=2s,4s --vary"
@@ -258,6 +265,7 @@ def test_a_comparison_of_fixed_times_with_ranges_says_which_sweep_to_repeat(said
     assert "so repeat the second with the same ranges" in said("diff b a", 1)
 
 
+@pytest.mark.slow
 def test_a_comparison_of_periods_names_its_fixed_moment(said):
     scenario(f"faults: [{{ at: 16s, {KILL} }}]")
 
@@ -271,6 +279,7 @@ def test_a_comparison_of_periods_names_its_fixed_moment(said):
     assert "holds only" not in compared(f"{INTERVAL}=9s")
 
 
+@pytest.mark.slow
 def test_a_comparison_over_all_moments_shows_that_a_shorter_interval_helps(said):
     scenario(f"faults: [{{ at: 1s..16s, {KILL} }}]", until=16)
     said("run s.yaml --seeds 10 --out a")
@@ -285,6 +294,7 @@ def test_a_comparison_over_all_moments_shows_that_a_shorter_interval_helps(said)
     assert "at the worst moment" not in said("diff a b")
 
 
+@pytest.mark.slow
 def test_a_grid_of_times_gives_the_worst_moment_of_each_interval(said):
     scenario(f"faults: [{{ at: 1s, {KILL} }}]", rate=2)
     grid = f"--vary faults.at=5s,7s,9s,14s,16s --vary {INTERVAL}=8s,15s"
@@ -339,6 +349,7 @@ QUESTIONS = {
 }
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("question", QUESTIONS)
 def test_the_recommendation_is_the_arithmetic_answer(said, question):
     lines, load, varied = QUESTIONS[question]
@@ -354,6 +365,7 @@ def test_twenty_seeds_come_close_to_a_grid_of_64_moments():
     must(sys.executable, script, built.WAGGLE, "discardedTime", "1")
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("start", [0, 1])
 def test_the_window_includes_the_period_of_bursts(said, start):
     write_scenario(

@@ -63,6 +63,7 @@ def test_a_persons_scenario_in_a_run_directory_gets_the_new_defaults(waggle):
     assert "written_for" not in replay(waggle, "run/scenarios/mine.yaml", "--seed", 1)[0]["cluster"]
 
 
+@pytest.mark.slow
 @pytest.mark.details
 def test_a_new_copy_states_what_the_proof_showed(waggle):
     waggle("run", "shrunk.yaml", "--seed", 1, "--out", "out", code=1)

@@ -39,6 +39,7 @@ def settings_in(folder):
     return {key: scenario["cluster"][key] for key in EARLIER}, scenario["anyMoment"]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("name", ["copy", "shrunk", "card/steady", "card/steady-shrunk"])
 def test_a_failing_scenario_keeps_its_settings_and_its_bug(waggle, name):
     done = waggle("run", f"{name}.yaml", "--seed", 1, "--out", "out", code=1)
@@ -47,11 +48,13 @@ def test_a_failing_scenario_keeps_its_settings_and_its_bug(waggle, name):
     assert settings_in("out") == (EARLIER, False)
 
 
+@pytest.mark.slow
 def test_a_drawn_scenario_keeps_its_settings(waggle):
     waggle("run", DRAWN, "--seed", 3, "--out", "out", code=(0, 4))
     assert settings_in("out") == (EARLIER, False)
 
 
+@pytest.mark.slow
 def test_a_cards_folder_without_its_list_of_files_is_recognised(waggle):
     """Releases before 0.9.0 kept none."""
     Path("card/.waggle-checksums").unlink()
@@ -59,6 +62,7 @@ def test_a_cards_folder_without_its_list_of_files_is_recognised(waggle):
     assert settings_in("out") == (EARLIER, False)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("path", ["card/steady.yaml", "card/steady-shrunk.yaml", DRAWN])
 def test_outside_its_folder_a_file_asks_for_its_release(waggle, path):
     text = Path(path).read_text()
@@ -85,6 +89,7 @@ def test_a_persons_scenario_gets_the_new_defaults(waggle):
     assert settings_in("out") == (new, "timers")
 
 
+@pytest.mark.slow
 def test_a_finding_still_reproduces_its_bug(card):
     [path] = Path("findings").iterdir()
     words = ("--scenario", "findings", "--only", f"scenario-{path.stem}")
@@ -112,11 +117,13 @@ def test_an_option_changes_a_setting_that_the_migration_added(waggle):
     assert settings_in("o") == ({**EARLIER, "version": "8.8"}, False)
 
 
+@pytest.mark.slow
 def test_the_copy_in_a_run_directory_gives_its_figures(waggle):
     waggle("run", "run/scenarios", "--out", "new")
     assert runs_in("new") == runs_in("run")
 
 
+@pytest.mark.slow
 @pytest.mark.details
 def test_the_lines_of_the_changelog_restore_the_figures(waggle):
     waggle("merge", "run", "--out", "old")

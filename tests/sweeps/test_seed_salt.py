@@ -19,6 +19,7 @@ def seeds(out):
     return {run["seed"] for run in json.loads(Path(out, "results.json").read_text())["runs"]}
 
 
+@pytest.mark.slow
 @pytest.mark.no_extra_runs
 def test_each_text_has_its_own_seeds_and_shards_agree(waggle):
     def sweep(out, *words):

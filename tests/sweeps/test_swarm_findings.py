@@ -6,6 +6,7 @@ from pathlib import Path
 import pytest
 
 
+@pytest.mark.slow
 @pytest.mark.no_extra_runs
 @pytest.mark.parametrize(
     ("name", "seed"),
@@ -22,6 +23,7 @@ def test_it_has_no_violation(waggle, name, seed):
     assert (run["verdict"], run["violations"]) == ("passed", [])
 
 
+@pytest.mark.slow
 @pytest.mark.no_extra_runs
 def test_a_growing_log_gives_a_stuck_exporter_no_more_time(waggle):
     folder = Path(__file__).parent / "swarm-findings"

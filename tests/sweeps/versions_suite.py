@@ -34,6 +34,7 @@ class Versions(Case):
         self.assertEqual(lines[0], f"waggle {plan['version']}")
         self.assertIn(f"build {plan['build']}", lines)
 
+    @pytest.mark.slow
     def test_old_shards_are_merged(self):
         self.stored()
         shards = [json.loads(self.read(f"old/{i}/results.json")) for i in (1, 2)]
@@ -52,6 +53,7 @@ class Versions(Case):
                 counts = [shard["reached"]["judges"][name]["count"] for shard in shards]
                 self.assertEqual(row["count"], sum(counts), name)
 
+    @pytest.mark.slow
     def test_repeating_an_old_run_warns(self):
         self.stored()
         says = "written by version 0.1.0"
@@ -68,6 +70,7 @@ class Versions(Case):
         self.waggle("run scenarios --seed 1 --out o", 1)
         self.assertIn("version: 0.1.0 -> ", self.waggle("diff old/1 o", 1, "one version only"))
 
+    @pytest.mark.slow
     def test_choices_name_their_build_and_scenario(self):
         self.scenario("mine", RED)
         self.waggle("run scenarios --seed 1 --out o", 1)

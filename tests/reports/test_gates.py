@@ -103,7 +103,7 @@ def test_too_little_data_is_not_ok(store):
 
 
 @pytest.fixture
-def store(sweep):
+def store():
     """Stores copies of a run with these seconds without a leader, by seed. None is unknown."""
     run = sweep("a", 1)[0]
 

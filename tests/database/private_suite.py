@@ -88,7 +88,7 @@ def test_redis_starts_by_name_and_a_port_that_was_taken_is_replaced() -> None:
 def prepared(name: str, path: str) -> Iterator[str]:
     """The URL of a private server with that schema. This is much cheaper than a run."""
     ours, theirs = socket.socketpair()
-    command = [built.WAGGLE, "__server", private(name), path]
+    command = [str(built.WAGGLE), "__server", private(name), path]
     with subprocess.Popen(command, stdin=theirs.fileno(), stdout=theirs.fileno()), ours:
         theirs.close()
         reply = b"".join(iter(lambda: ours.recv(4096), b"")).decode()

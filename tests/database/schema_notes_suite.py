@@ -109,7 +109,7 @@ def test_the_path_with_the_tables_comes_first_and_all_else_is_named():
             "ALTER SYSTEM has no effect on lock_timeout",
             "row security of jobs",
             "schema.sql:9: this CREATE SUBSCRIPTION is skipped",
-            "schema.sql:10: this ALTER DATABASE is skipped",
+            "a further ALTER DATABASE is skipped",
             "does not create the database reports",
         )
 

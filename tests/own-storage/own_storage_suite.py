@@ -204,9 +204,8 @@ def test_wrong_contents_are_refused() -> None:
 
 @pytest.mark.slow
 def test_a_command_that_does_not_end_is_given_up() -> None:
-    """The limit is fixed. Only the first call waits for it."""
-    mark = Path("called").resolve()
-    run = Run(FOLDER, f"sink: {{ contents: 'test -e {mark} || {{ touch {mark}; sleep 60; }}' }}")
+    """The limit is fixed. This command is not run at the start, so that only one call waits."""
+    run = Run(FOLDER, "sink: { contents: 'sleep 60; ls \"${run.folder}\"/' }")
     assert run.code == 2 and "has not ended within 20 s" in run.result["error"], run.result
 
 

@@ -179,7 +179,7 @@ class Exporter:
         return actions
 
 
-INSTANCES = {}
+INSTANCES: dict[int, Exporter] = {}
 
 
 def respond(call):

@@ -155,9 +155,9 @@ def test_fail_on_warning_a_path_and_a_role_reach_the_program(cards):
 
 
 def test_the_order_reaches_the_program(cards):
-    program = StandIn(case("steady"))
+    program = StandIn(case("steady"), case("sink-down"))
     for method in "reversed", "reversedWithAnyOrder", "retriedWithStrictOrder":
-        cards.launch(f"-m=example.OrderTest#{method}", program=program).passes("steady")
+        cards.launch(f"-m=example.OrderTest#{method}", program=program).expect(0, "passed passed")
     orders = [re.findall(r"--order (\w+)", call) for call in program.calls()]
     assert orders == [[], ["any"], ["strict"]]
 

@@ -17,7 +17,7 @@ from java_tools import HOST, SOURCE, fetch, host, host_jars, javac, jdk, jdk_wit
 
 pytestmark = pytest.mark.slow
 
-SHORT = [{"process": "one-task", "rate": "1/s", "until": "3s"}]
+SHORT = [{"process": "one-task", "rate": "2/s", "until": "3s"}]
 FAILOVER = {"faults": [KILL], "workload": [{"process": "one-task", "rate": "30/m", "until": "20s"}]}
 CALL_LIMIT_MS = 500  # which --debug must lift
 TYPO = {"inner": {"usse": {"a": 1}}}

@@ -45,7 +45,7 @@ def load(until):
 
 def briefly(*exporters, **keys):
     """One broker, and no load after the workload."""
-    usual = {"cluster": ONE_BROKER, "workload": load("3s"), "verify": "brief"}
+    usual = {"cluster": ONE_BROKER, "workload": load("8s"), "verify": "brief"}
     return scenario(*exporters, **usual | keys)
 
 

@@ -79,9 +79,8 @@ def test_two_faults_are_needed_together():
 
 @pytest.mark.slow
 def test_each_figure_has_its_own_cause():
-    expect = json.dumps(limit("logPeak", max="4MiB") + limit("storedTwice", max=9))
-    outage = (built.ROOT / "docs/examples/outage.yaml").read_text().replace("10/s", "2/s")
-    outage += "verify: brief\n"
+    expect = json.dumps(limit("logPeak", max="20MiB") + limit("storedTwice", max=9))
+    outage = (built.ROOT / "docs/examples/outage.yaml").read_text()
     Path("s.yaml").write_text(
         small_cluster.stated(re.sub(r"expect: .*", f"expect: {expect}", outage))
     )

@@ -9,7 +9,7 @@ import sys
 sys.path.append(f"{os.path.dirname(os.path.abspath(__file__))}/../kit")
 import host  # type: ignore
 
-args = {}
+args: dict[str, str] = {}
 
 
 def export(record):

@@ -101,10 +101,13 @@ def pytest_runtest_makereport(item):
 
 
 @pytest.fixture(autouse=True)
-def folder():
-    """Each test starts in an empty folder, and its changes to the environment end with it."""
+def folder(request):
+    """Each test starts in an empty folder, and its changes to the environment end with it.
+
+    For the classes of the card's tests, which run the commands that it prints, it needs quotes."""
+    needs_quotes = request.cls is not None and request.path.parent.name == "kit"
     with (
-        tempfile.TemporaryDirectory() as name,
+        tempfile.TemporaryDirectory(prefix="it is " if needs_quotes else None) as name,
         contextlib.chdir(name),
         mock.patch.dict(os.environ),
     ):

@@ -9,7 +9,9 @@ from collections import Counter
 from pathlib import Path
 
 import pytest
-from operations_suite import GAP, STORE, WAGGLE, Case, requests, scenario
+from built import WAGGLE
+from commands import waggle, write, write_scenario
+from operations_suite import GAP, STORE, Operations, requests, scenario
 
 SCENARIOS = Path(__file__).resolve().parents[2] / "scenarios/scaling"
 ADD = 'PATCH /cluster {"brokers":{"add":[3]},"partitions":{"replicationFactor":4}}'
@@ -35,14 +37,13 @@ def statuses(run):
     return [answer["status"] for answer in sorted(run["answers"], key=lambda a: a["step"])]
 
 
-class Live(Case):
+class Live(Operations):
     def serve(self, **cluster):
         reason = {"reason": "the script asks for errors"}
         gaps = [{"untested": name} | reason for name in ("failed-step", "unsimulated-step")]
-        file = self.write(brief("8.10", cluster=cluster) | {"tolerate": gaps})
+        file = write_scenario(brief("8.10", cluster=cluster) | {"tolerate": gaps})
         self.server = subprocess.Popen(
             [WAGGLE, "live-api", file, "--seed", "1", "--format", "json", "--out", "live"],
-            cwd=self.folder,
             stdout=subprocess.PIPE,
             stderr=subprocess.DEVNULL,
             text=True,
@@ -113,7 +114,7 @@ class Live(Case):
         self.finish()
 
 
-class Requests(Case):
+class Requests(Operations):
     def test_impossible_changes_get_400_and_a_warning(self):
         calls = {
             "PATCH /cluster": "must be JSON",
@@ -135,15 +136,15 @@ class Requests(Case):
         }
         cluster = {"partitions": 2, "replicationFactor": 2}
         got = self.responses(brief("8.7", requests(*calls), cluster=cluster), GAP)
-        warnings = self.waggle("check", "s.yaml").stderr
+        warnings = waggle("check", "s.yaml").stderr
         for i, ((status, body), reason) in enumerate(zip(got, calls.values(), strict=True)):
             self.assertEqual(status, 400, reason)
             self.assertIn(reason, body["message"])
             self.assertIn(f"step {i + 1} will get status 400. {body['message']}", warnings)
 
     def test_a_misspelt_member_gets_a_warning(self):
-        file = self.write(brief("8.8", requests(ADD.replace("Factor", "factor"))))
-        self.assertIn("in its body that is ignored", self.waggle("check", file).stderr)
+        file = write_scenario(brief("8.8", requests(ADD.replace("Factor", "factor"))))
+        self.assertIn("in its body that is ignored", waggle("check", file).stderr)
 
     def test_two_requests_at_once(self):
         run = self.run_one(brief("8.8", requests(ADD) + requests(GROW)), GAP)
@@ -178,12 +179,11 @@ class Requests(Case):
         self.assertEqual(statuses(run), [501, 501, 501, 501, 202, 501])
 
 
-class DiskRoom(Case):
+class DiskRoom(Operations):
     def warnings(self, mib, steps, disk=None, **cluster):
         cluster = {"brokers": 4, "partitions": 4, "logSegmentSize": "1MiB", **cluster}
         cluster["disk"] = {"size": f"{mib}MiB", **(disk or {})}
-        done = self.waggle("check", self.write(brief("8.8", steps, cluster=cluster)))
-        self.assertEqual(done.returncode, 0, done.stderr)
+        done = waggle("check", write_scenario(brief("8.8", steps, cluster=cluster)))
         return done.stderr
 
     def needs(self, mib, steps, **cluster):
@@ -253,7 +253,7 @@ class DiskRoom(Case):
         self.assertEqual(warnings(False, delete, restore), "")
 
 
-class Costs(Case):
+class Costs(Operations):
     """One partition moves to three other brokers. The figures are counted again from the trace."""
 
     def move(self, exporter):
@@ -263,7 +263,7 @@ class Costs(Case):
 
     def trace(self):
         """The seconds since the scenario began, the broker, the kind and the four numbers."""
-        text = self.waggle("replay", "s.yaml", "--seed", "1", "--trace").stdout
+        text = waggle("replay", "s.yaml", "--seed", "1", "--trace", code=(0, 4)).stdout
         start = float(re.search(r"([\d.]+)\] ! PHASE 1", text)[1])
         line = r"([\d.]+)\] [!.] (?:n(\d+) )?(?:p1 )?([A-Z_]+)((?: -?\d+){4})"
         for at, broker, kind, numbers in re.findall(line, text):
@@ -272,7 +272,7 @@ class Costs(Case):
     @pytest.mark.slow
     def test_duplicates_and_unavailability(self):
         cost = self.move({"id": "file", "type": "ndjson"})
-        files = self.folder.glob("out/**/partition-*.ndjson")
+        files = Path().glob("out/**/partition-*.ndjson")
         rows = [json.loads(row)["position"] for f in files for row in f.read_text().splitlines()]
         self.assertGreater(len(rows), len(set(rows)))
         self.assertEqual(cost["duplicates"], len(rows) - len(set(rows)))
@@ -302,9 +302,9 @@ class Costs(Case):
         self.assertAlmostEqual(cost["cluster_extra_bytes"] / (peak - before), 1, delta=0.01)
 
     def test_the_charts_follow_the_replicas(self):
-        file = self.write(brief("8.6", requests("POST /cluster/brokers [0,1,4]"), "20s"))
-        self.waggle("run", file, "--seed", "1", "--timelines", "all", "--out", "out")
-        (story,) = self.folder.glob("out/**/story.json")
+        file = write_scenario(brief("8.6", requests("POST /cluster/brokers [0,1,4]"), "20s"))
+        waggle("run", file, "--seed", "1", "--timelines", "all", "--out", "out", code=(0, 4))
+        (story,) = Path().glob("out/**/story.json")
         rows = json.loads(story.read_text())["partitions"][0]["replicas"]
         ends = {r["broker"]: [r["allocated_kib"][i] > 0 for i in (0, -1)] for r in rows}
         self.assertEqual((ends[2], ends.get(3), ends[4]), ([True, False], None, [False, True]))
@@ -317,7 +317,7 @@ class Costs(Case):
         self.assertEqual(run["cluster_changes"][0]["duplicates"], run["duplicates"][0]["count"])
 
 
-class NewPartitions(Case):
+class NewPartitions(Operations):
     def test_their_records(self):
         document = brief("8.8", requests(GROW), until="30s")
         document["processes"] = [{"id": "waits", "steps": [{"message": "paid", "key": "id"}]}]
@@ -325,7 +325,7 @@ class NewPartitions(Case):
         document["exporters"] = [{"id": "file", "type": "ndjson"}]
         self.run_one(document)
         logs = {1: {}, 2: {}, 3: {}}
-        for file in self.folder.glob("out/**/partition-*.ndjson"):
+        for file in Path().glob("out/**/partition-*.ndjson"):
             for record in map(json.loads, file.read_text().splitlines()):
                 logs[record["partitionId"]][record["position"]] = record
         scale = [r["intent"] for _, r in sorted(logs[1].items()) if r["valueType"] == "SCALE"]
@@ -356,13 +356,13 @@ class NewPartitions(Case):
         self.assertEqual(members(got[8][1]["currentTopology"]), [[0, 1, 2]])
 
 
-class TwoRegions(Case):
+class TwoRegions(Operations):
     def run_with(self, *edits, verdict="failed"):
         text = (SCENARIOS / "two-regions.yaml").read_text(encoding="utf-8")
         for old, new in edits:
             self.assertIn(old, text)
             text = text.replace(old, new)
-        (self.folder / "s.yaml").write_text(text, encoding="utf-8")
+        write("s.yaml", text)
         return self.run_file("s.yaml", verdict)
 
     def assert_mistake(self, reason, message, *edits):

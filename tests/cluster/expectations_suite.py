@@ -1,8 +1,9 @@
 """`expect`: members of JSON responses, and the figures of services."""
 
-import subprocess
+from pathlib import Path
 
-from verdicts_suite import BACKUPS, WAGGLE, Case, load
+from commands import said, write, write_scenario
+from verdicts_suite import BACKUPS, Verdicts, load
 
 INCOMPLETE = (
     "cluster: { partitions: 2, backup: { store: simulated, latency: 1s } }\n"
@@ -22,7 +23,7 @@ steps:
 """
 
 
-class Members(Case):
+class Members(Verdicts):
     def messages(self, body, *entries):
         expect = "".join(f"  - {{ that: answer, {entry} }}\n" for entry in entries)
         run = self.play(f"{body}{STEPS}expect:\n{expect}")
@@ -63,18 +64,14 @@ class Members(Case):
     def test_a_saved_scenario_keeps_its_members(self):
         entry = "step: 2, json: { details.*: { state: 'it''s \"a\"' }, backupId: [1, null] }"
         [message] = self.messages(COMPLETE, entry)
-        saved = next(self.folder.glob("out/scenarios/**/*.yaml")).read_text()
-        [again] = self.run_text(saved)["violations"]
+        saved = next(Path().glob("out/scenarios/**/*.yaml")).read_text()
+        [again] = self.run_file(write("case.yaml", saved))["violations"]
         self.assertEqual(again["message"].split("answer")[1], message.split("answer")[1])
 
     def test_json_must_name_members(self):
         for value, error in ("{}", "at least one member"), ("COMPLETED", "mapping"):
             expect = f"expect: [{{ that: answer, step: 2, json: {value} }}]\n"
-            path = self.folder / "bad.yaml"
-            path.write_text(f"apiVersion: waggle/v1alpha1\nname: bad\n{COMPLETE}{STEPS}{expect}")
-            done = subprocess.run([WAGGLE, "check", path], capture_output=True, text=True)
-            self.assertEqual(done.returncode, 2)
-            self.assertIn(error, done.stdout + done.stderr)
+            self.assertIn(error, said("check", write_scenario(COMPLETE + STEPS + expect), code=2))
 
 
 SERVICES = """cluster: { version: "8.9" }
@@ -95,7 +92,7 @@ exporters:
 """
 
 
-class ServiceFigures(Case):
+class ServiceFigures(Verdicts):
     def figures(self, more=""):
         counters = self.play(SERVICES + more)["counters"]
         return {name: value for name, value in counters.items() if name.startswith("service.")}

@@ -13,6 +13,7 @@ from pathlib import Path
 from typing import Any
 
 import built
+import commands
 import pytest
 import small_cluster
 from one_run import expect
@@ -59,7 +60,7 @@ class Session:
                 status, text = answer.status, answer.read()
         except urllib.error.HTTPError as error:
             status, text = error.code, error.read()
-        except (http.client.RemoteDisconnected, ConnectionResetError):
+        except http.client.RemoteDisconnected, ConnectionResetError:
             return 0, None
         return status, json.loads(text) if text else None
 
@@ -242,17 +243,17 @@ def test_odd_clients(folder: Path) -> None:
     with ThreadPoolExecutor(8) as pool:
         answers = list(pool.map(lambda _: live.ask("GET", "/exporters"), range(40)))
     expect("many at once", all(answer == answers[0] for answer in answers))
-    time.sleep(1.5)
+    before = time.monotonic_ns()
     live.ask("GET", "/exporters")
-    second = subprocess.run(
-        [built.WAGGLE, "live-api", str(folder / "odd.yaml"), "--port", str(live.port)],
-        capture_output=True,
-        text=True,
-        check=False,
-    )
-    expect("a port in use", second.returncode == 2 and "in use" in second.stderr)
+    started = time.monotonic_ns()
+    second = commands.said("live-api", "odd.yaml", "--port", live.port, code=2)
+    expect("a port in use", "in use" in second)
+    least = time.monotonic_ns() - started
+    live.ask("GET", "/exporters")
+    most = time.monotonic_ns() - before
     expect("shutdown", live.ask("POST", "/shutdown")[0] == 200)
     run = live.end()
-    asked = [answer["asked_ns"] for answer in run["answers"]]
-    expect("real time passes if that is wanted", asked[-1] - asked[-2] >= 1_500_000_000)
+    # The margin is for the simulated time that the earlier request took.
+    pause = run["answers"][-1]["asked_ns"] - run["answers"][-2]["asked_ns"]
+    expect("real time passes if that is wanted", least <= pause <= most + 50_000_000)
     replay(run)

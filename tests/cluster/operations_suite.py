@@ -1,28 +1,23 @@
 """Retention, the management API and upgrades in versions 8.6 to 8.10."""
 
 import json
-import subprocess
 import sys
-import tempfile
 import unittest
-from pathlib import Path
 
 import built
 import pytest
-import small_cluster
+from commands import run_result, waggle, write, write_scenario
 
-WAGGLE = str(built.WAGGLE)
+HOST = f"import sys; sys.path.append({str(built.ROOT / 'tests/kit')!r}); import host"
 FIXTURES = built.file("tests/conformance/fixtures")
 GAP = "incomplete"  # the verdict of a run with a step that fails on purpose
 STORE = {"store": "simulated"}
 
 # Stores its metadata in the format that its first argument names, and reads those that follow.
 COUNTER = """
-import json, sys
 writes, reads = sys.argv[1], sys.argv[1:]
-for line in sys.stdin:
-    call = json.loads(line)
-    reply = {"call": call["call"], "actions": [], "result": "ok"}
+def respond(call):
+    reply = {}
     if call["do"] == "configure" and call["args"].get("invalid"):
         reply.update(result="retry", reason="invalid arguments")
     elif call["do"] == "configure":
@@ -36,16 +31,15 @@ for line in sys.stdin:
     elif call["do"] == "export":
         position = call["record"]["position"]
         reply["actions"] = [{"do": "ack", "position": position, "metadata": writes}]
-    print(json.dumps(reply), flush=True)
+    return reply
+host.serve_calls(respond)
 """
 
 # Appends positions to the file that its first argument names; the second says how it purges.
 FILES = """
-import json, sys
 path, mode = sys.argv[1:]
-for line in sys.stdin:
-    call = json.loads(line)
-    reply = {"call": call["call"], "actions": [], "result": "ok"}
+def respond(call):
+    reply = {}
     if call["do"] == "configure":
         reply["features"] = [] if mode == "absent" else ["purge"]
         reply["actions"] = [{"do": "filter", "recordTypes": ["EVENT"], "valueTypes": ["JOB"]}]
@@ -56,7 +50,8 @@ for line in sys.stdin:
         with open(path, "a") as rows:
             print(record["partitionId"], record["position"], file=rows)
         reply["actions"] = [{"do": "ack", "position": record["position"]}]
-    print(json.dumps(reply), flush=True)
+    return reply
+host.serve_calls(respond)
 """
 
 
@@ -94,38 +89,17 @@ def restarts(start):
     ]
 
 
-class Case(unittest.TestCase):
-    def setUp(self):
-        folder = tempfile.TemporaryDirectory()
-        self.addCleanup(folder.cleanup)
-        self.folder = Path(folder.name)
-
-    def waggle(self, *words):
-        return subprocess.run(
-            [WAGGLE, *words], cwd=self.folder, capture_output=True, text=True, check=False
-        )
-
-    def write(self, document):
-        (self.folder / "s.yaml").write_text(
-            small_cluster.stated(json.dumps(document)), encoding="utf-8"
-        )
-        return "s.yaml"
-
+class Operations(unittest.TestCase):
     def run_file(self, file, verdict="passed", out="out"):
-        done = self.waggle(
-            "run", file, "--seed", "1", "--shrink", "off", "--format", "json", "--out", out
-        )
         code = {"passed": 0, GAP: 4}.get(verdict, 1)
-        self.assertEqual(done.returncode, code, done.stderr + done.stdout[:3000])
-        return json.loads(done.stdout)["runs"][0]
+        return run_result(file, "--shrink", "off", "--out", out, code=code)
 
     def run_one(self, document, verdict="passed"):
-        return self.run_file(self.write(document), verdict)
+        return self.run_file(write_scenario(document), verdict)
 
     def report(self):
-        return self.waggle(
-            "run", "s.yaml", "--seed", "1", "--shrink", "off", "--out", "text"
-        ).stdout
+        words = ("--seed", 1, "--shrink", "off", "--out", "text")
+        return waggle("run", "s.yaml", *words, code=(0, 1, 4)).stdout
 
     def responses(self, document, verdict="passed"):
         """Status and parsed body of each step."""
@@ -136,12 +110,11 @@ class Case(unittest.TestCase):
         ]
 
     def assert_rejected(self, document, message):
-        done = self.waggle("check", self.write(document))
-        self.assertEqual(done.returncode, 2, done.stderr)
+        done = waggle("check", write_scenario(document), code=2)
         self.assertIn(message, done.stderr + done.stdout)
 
 
-class Retention(Case):
+class Retention(Operations):
     def removed(self, version):
         faults = [{"at": "5s", "fault": "exporter.unconfigure", "exporter": "r"}, *restarts(10)]
         document = scenario(
@@ -222,7 +195,7 @@ class Retention(Case):
         self.assert_rejected(scenario("8.7", [delete]), "version 8.7 has no `deleteExporter`")
 
 
-class Api(Case):
+class Api(Operations):
     def ask(self, version, *calls, backup=STORE, verdict="passed", **keys):
         return self.responses(
             scenario(version, requests(*calls), cluster={"backup": backup}, **keys), verdict
@@ -376,12 +349,12 @@ class Api(Case):
         self.assert_rejected(scenario("8.10", step), "use `do: request` with `PATCH /cluster`")
 
 
-class Upgrade(Case):
+class Upgrade(Operations):
     def counter(self, *builds, verdict="passed"):
         """Each build is the list of COUNTER's arguments, or the keys of `build`."""
-        (self.folder / "counter.py").write_text(COUNTER, encoding="utf-8")
+        write("counter.py", HOST + COUNTER)
         first, *later = (
-            {"command": [sys.executable, "-S", "counter.py", *build]}
+            {"command": [sys.executable, "-BS", "counter.py", *build]}
             if isinstance(build, list)
             else build
             for build in builds
@@ -400,7 +373,7 @@ class Upgrade(Case):
         steps += requests("GET /backupRuntime") + requests("GET /backupRuntime", start=30)
         document = scenario("8.7", steps, cluster={"backup": STORE})
         self.assertEqual([status for status, _ in self.responses(document, GAP)], [200, 404, 200])
-        trace = self.waggle("replay", "s.yaml", "--seed", "1", "--trace").stdout
+        trace = waggle("replay", "s.yaml", "--seed", "1", "--trace", code=4).stdout
         lines = [line.split("]")[1].split() for line in trace.splitlines() if " BROKER_" in line]
         events = [
             f"{words[1]} {next(word for word in words if word.startswith('BROKER_'))}"
@@ -469,8 +442,7 @@ class Upgrade(Case):
 
     def test_invalid_arguments_of_a_build_stop_the_run_before_it_starts(self):
         document = self.counter(["one"], {"args": {"invalid": True}}, verdict=None)
-        done = self.waggle("run", self.write(document), "--seed", "1", "--out", "out")
-        self.assertEqual(done.returncode, 2, done.stderr)
+        done = waggle("run", write_scenario(document), "--seed", "1", "--out", "out", code=2)
         self.assertIn("after the upgrade of step 1", done.stderr)
 
     def test_impossible_upgrades_are_rejected(self):
@@ -492,7 +464,7 @@ class Upgrade(Case):
                 self.assert_rejected(upgrades(*keys), message)
 
 
-class Purge(Case):
+class Purge(Operations):
     @pytest.mark.slow
     def test_partitions_start_empty_and_settings_stay(self):
         steps = requests(
@@ -540,11 +512,11 @@ class Purge(Case):
         )
 
     def purge_files(self, mode, verdict="passed"):
-        (self.folder / "files.py").write_text(FILES, encoding="utf-8")
+        write("files.py", HOST + FILES)
         exporter = {
             "id": "f",
             "type": "stdio",
-            "command": [sys.executable, "-S", "files.py", "${run.folder}/rows", mode],
+            "command": [sys.executable, "-BS", "files.py", "${run.folder}/rows", mode],
             "sink": {"contents": "cat ${run.folder}/rows || true", "fileTracing": "off"},
         }
         steps = [{"at": "10s", "do": "purge"}]

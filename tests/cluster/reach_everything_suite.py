@@ -1,4 +1,5 @@
-"""Runs every scenario once. Each must pass, and its summary must fit on a screen.
+"""Runs each scenario once, but the longest only in a campaign. Each must pass, and its summary must
+fit on a screen.
 
 Together they must reach every fault, coverage point and checker."""
 
@@ -46,7 +47,12 @@ def sweep(name, seeds, *paths):
 
 @functools.cache
 def examples():
-    return sweep("examples", "1", TESTS.parent / "scenarios")
+    folder = built.ROOT / "scenarios"
+    lines = Path(__file__).with_name("long_scenarios.txt").read_text().splitlines()
+    long = {folder / line for line in lines if not line.startswith("#")}
+    paths = set(folder.rglob("*.yaml"))
+    assert long <= paths, "long_scenarios.txt names a missing file"
+    return sweep("examples", "1", *sorted(paths if cases.CAMPAIGN else paths - long))
 
 
 def unreached(results):

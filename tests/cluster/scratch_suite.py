@@ -12,6 +12,7 @@ from pathlib import Path
 import built
 import pytest
 import small_cluster
+from commands import said, write
 
 WAGGLE = built.WAGGLE
 SCENARIOS = Path(__file__).resolve().parents[2] / "scenarios"
@@ -40,17 +41,15 @@ verify: brief
 """
 
 
-class Case(unittest.TestCase):
+class Scratch(unittest.TestCase):
     def setUp(self):
-        self.folder = Path(self.enterContext(tempfile.TemporaryDirectory()))
-        self.scratch = self.folder / "scratch"
+        self.scratch = Path.cwd() / "scratch"
         self.scratch.mkdir()
 
     def start(self, scenario, *words, limit=None, **variables):
         if isinstance(scenario, str):
-            (self.folder / "case.yaml").write_text(small_cluster.stated(scenario))
-            scenario = self.folder / "case.yaml"
-        self.out = Path(tempfile.mkdtemp(dir=self.folder))
+            scenario = write("case.yaml", small_cluster.stated(scenario))
+        self.out = Path(tempfile.mkdtemp(dir="."))
         options = ["--seed", "1", "--repeat", "0", "--shrink", "off", "--out", self.out]
         shell = ["bash", "-c", f'ulimit {limit} && exec "$@"', "bash"] if limit else []
         return subprocess.Popen(
@@ -78,7 +77,7 @@ class Case(unittest.TestCase):
             self.skipTest("platform: sanitized builds have no limit of address space")
 
 
-class SameResults(Case):
+class SameResults(Scratch):
     def compare(self, scenario, *words, share=0.7):
         kept = self.finish(self.start(scenario, *OFF), 0)
         spilled = self.finish(self.start(scenario, *words), 0)
@@ -125,7 +124,7 @@ expect: [{ that: reached, event: backup.restored, min: 1 }]
         self.finish(self.start(SCENARIOS / "quickstart.yaml"), 0)
 
 
-class Backups(Case):
+class Backups(Scratch):
     """Each backup has a whole segment of 128 MiB."""
 
     def scenario(self, load, every="30s", more=""):
@@ -171,12 +170,10 @@ verify: brief
         self.assertEqual(len({run["hash"] for run in runs}), 1)
 
 
-class WaitingInstances(Case):
+class WaitingInstances(Scratch):
     def check(self, seconds):
-        (self.folder / "case.yaml").write_text(waiting(seconds))
-        words = [WAGGLE, "check", self.folder / "case.yaml"]
-        environment = {**os.environ, "WAGGLE_MEMORY": "2GiB"}
-        return subprocess.check_output(words, text=True, stderr=subprocess.STDOUT, env=environment)
+        path = write("case.yaml", waiting(seconds))
+        return said("check", path, variables={"WAGGLE_MEMORY": "2GiB"})
 
     def test_check_warns_only_if_they_do_not_fit(self):
         warning = "a run is limited to 2.0 GiB of memory"
@@ -184,7 +181,7 @@ class WaitingInstances(Case):
         self.assertIn(warning, self.check(13000))
 
 
-class Limits(Case):
+class Limits(Scratch):
     @pytest.mark.slow
     def test_a_log_larger_than_the_memory_limit_passes(self):
         self.finish(self.start(paused(until="80s"), WAGGLE_MEMORY="400MiB"), 0)
@@ -221,18 +218,17 @@ class Limits(Case):
 
     def test_the_estimate_covers_search_documents(self):
         """A run of this scenario needs between 600 and 700 MiB."""
-        (self.folder / "outage.yaml").write_text(
+        path = write(
+            "outage.yaml",
             small_cluster.stated("""apiVersion: waggle/v1alpha1
 name: outage
 cluster: { preset: zeebe, partitions: 3, disk: { size: 32GiB } }
 workload: [{ process: one-task, rate: 50/s, variables: 1KiB, until: 84m }]
 exporters: [{ id: es, type: elasticsearch }]
 faults: [{ at: 1m, fault: service.refused, for: 72m }]
-""")
+"""),
         )
-        command = [WAGGLE, "check", self.folder / "outage.yaml"]
-        output = subprocess.check_output(command, stderr=subprocess.STDOUT, text=True)
-        self.assertRegex(output, r" [6-9]\d\d\.\d MiB of scratch space")
+        self.assertRegex(said("check", path), r" [6-9]\d\d\.\d MiB of scratch space")
 
     def test_a_missing_scratch_directory_is_named(self):
         self.scratch.rmdir()

@@ -2,27 +2,25 @@
 
 import json
 import shutil
-import subprocess
-import tempfile
 import unittest
 from pathlib import Path
 
-import built
 import pytest
 import small_cluster
-
-WAGGLE = built.WAGGLE
-ROOT = Path(__file__).resolve().parent.parent.parent
+from built import ROOT
+from commands import run_result, waggle, write, write_scenario
+from operations_suite import HOST
 
 # Appends "partition position" to a file and never syncs it. With `ignore` it drops a record whose
 # position is in the file; with `purge` it first deletes the rows from that position on. Further
 # arguments are the value types that it accepts.
 EXPORTER = """
-import json, os, sys
+import os
 mode, path = sys.argv[1], os.environ["WAGGLE_RUN_FOLDER"] + "/rows"
 rows, first = [], True
-for line in sys.stdin:
-    call, actions = json.loads(line), []
+def respond(call):
+    global rows, first
+    actions = []
     if call["do"] == "configure" and sys.argv[2:]:
         actions = [{"do": "filter", "recordTypes": ["EVENT"], "valueTypes": sys.argv[2:]}]
     if call["do"] == "open":
@@ -36,7 +34,8 @@ for line in sys.stdin:
             with open(path, "a") as file:
                 file.write(f"1 {position}\\n")
         actions, first = [{"do": "ack", "position": position}], False
-    print(json.dumps({"call": call["call"], "result": "ok", "actions": actions}), flush=True)
+    return actions
+host.serve_calls(respond)
 """
 CONTENTS = 'cat "${run.folder}/rows" 2>/dev/null || true'
 BACKUPS = "cluster: { backup: { store: simulated } }\n"
@@ -63,27 +62,19 @@ def not_checked(run):
     return {entry["check"]: entry["count"] for entry in run.get("not_checked", [])}
 
 
-class Case(unittest.TestCase):
+class Verdicts(unittest.TestCase):
     def setUp(self):
-        self.folder = Path(self.enterContext(tempfile.TemporaryDirectory()))
-        (self.folder / "store.py").write_text(EXPORTER)
+        write("store.py", HOST + EXPORTER)
 
-    def waggle(self, *words):
-        done = subprocess.run([WAGGLE, *words], cwd=self.folder, capture_output=True, text=True)
-        self.assertIn(done.returncode, (0, 1, 4), done.stderr)
-        return done.stdout
-
-    def run_text(self, text):
-        (self.folder / "case.yaml").write_text(small_cluster.stated(text))
-        shutil.rmtree(self.folder / "out", ignore_errors=True)
-        self.waggle("run", "case.yaml", "--seed", "1", "--shrink", "off", "--out", "out")
-        return json.loads((self.folder / "out" / "results.json").read_text())["runs"][0]
+    def run_file(self, path):
+        shutil.rmtree("out", ignore_errors=True)
+        return run_result(path, "--shrink", "off", "--out", "out", code=(0, 1, 4))
 
     def play(self, body):
-        return self.run_text("apiVersion: waggle/v1alpha1\nname: case\n" + body)
+        return self.run_file(write_scenario(body, "case.yaml"))
 
 
-class SlowCalls(Case):
+class SlowCalls(Verdicts):
     def flush_of(self, latency, cluster=""):
         return self.play(
             cluster
@@ -110,7 +101,7 @@ class SlowCalls(Case):
         )
 
 
-class DisabledAndRestored(Case):
+class DisabledAndRestored(Verdicts):
     """Record 900 is committed during a pause before the backup, and exported after the restore."""
 
     BEFORE_BACKUP = ((2, "disable"), (4, "enable"))
@@ -156,15 +147,15 @@ class DisabledAndRestored(Case):
         self.assertGreater(run["figures"]["missed"], 0)
 
 
-class ShippedScenarios(Case):
+class ShippedScenarios(Verdicts):
     @pytest.mark.slow
     def test_fsync_errors_loses_data_even_if_the_first_failed_sync_stores_it(self):
         path = ROOT / "scenarios" / "fsync-errors.yaml"
-        said = self.waggle("run", path, "--seed", "3953929393394728", "--shrink", "off")
+        said = waggle("run", path, "--seed", "3953929393394728", "--shrink", "off").stdout
         self.assertIn("1 passed, 0 failed", said)
 
 
-class ChecksResume(Case):
+class ChecksResume(Verdicts):
     def records(self, quirks, faults, more=""):
         return self.play(
             BACKUPS
@@ -244,7 +235,7 @@ class ChecksResume(Case):
         self.assertLessEqual({"committed-durable", "export-at-least-once"}, set(not_checked(run)))
 
 
-class ExternalStorage(Case):
+class ExternalStorage(Verdicts):
     def restored(self, mode):
         return self.play(
             BACKUPS
@@ -272,7 +263,8 @@ class ExternalStorage(Case):
 
     def card(self, mode, *options, only="power-loss,re-delivery"):
         options += ("--only", only, "--shrink", "off", "-j", "1")
-        text = self.waggle("test", *options, "--", "python3", "store.py", mode, "JOB")
+        program = ("python3", "store.py", mode, "JOB")
+        text = waggle("test", *options, "--", *program, code=(0, 1, 4)).stdout
         cases = [line for line in text.splitlines() if line[:1].strip() and line[11:].strip()]
         return {line[11:].split()[0].rstrip(":"): line for line in reversed(cases)}
 
@@ -290,7 +282,7 @@ class ExternalStorage(Case):
             self.assertRegex(card["re-delivery"], verdict)
 
 
-class Repeats(Case):
+class Repeats(Verdicts):
     QUIRK = "cluster: { quirks: [hard-after-soft-pause-freezes] }\n"
     STEPS = (
         "steps: [{ at: 5s, do: softPauseExporting }, { at: 10s, do: pauseExporting },"
@@ -301,7 +293,7 @@ class Repeats(Case):
     def test_scenarios_of_the_first_release_pass(self):
         for name in ("last-ack-wins", "hard-after-soft-pause-freezes"):
             text = (ROOT / "tests" / "inputs" / "first-release" / f"{name}.yaml").read_text()
-            run = self.run_text(text)
+            run = self.run_file(write("case.yaml", small_cluster.stated(text)))
             self.assertEqual(run["verdict"], "passed")
             self.assertIn("position-progress", {v["invariant"] for v in run["violations"]})
 
@@ -340,9 +332,9 @@ def task(name):
     return f'<serviceTask id="{name}">{definition}</serviceTask>'
 
 
-class Workers(Case):
+class Workers(Verdicts):
     def completed_jobs_per_instance(self, bpmn, until="3s"):
-        (self.folder / "p.bpmn").write_text(bpmn)
+        write("p.bpmn", bpmn)
         run = self.play(
             "cluster: { brokers: 1, replicationFactor: 1 }\nprocesses: [{ bpmn: p.bpmn }]\n"
             + load(until).replace("one-task", "p")
@@ -366,7 +358,7 @@ class Workers(Case):
         self.assertEqual(counters["client.jobsCompleted"], counters["client.instancesCreated"])
 
 
-class MultiInstance(Case):
+class MultiInstance(Verdicts):
     def items(self, collection, sequential):
         """The values of the input element, per process instance."""
         loop = (
@@ -378,7 +370,7 @@ class MultiInstance(Case):
             '<scriptTask id="t"><extensionElements><zeebe:script resultVariable="last"'
             f' expression="=x"/></extensionElements>{loop}</scriptTask>'
         )
-        (self.folder / "p.bpmn").write_text(model([script], [("start", "t"), ("t", "end")]))
+        write("p.bpmn", model([script], [("start", "t"), ("t", "end")]))
         run = self.play(
             "cluster: { brokers: 1, replicationFactor: 1 }\nprocesses: [{ bpmn: p.bpmn }]\n"
             + load("2s").replace("one-task", "p")
@@ -386,7 +378,7 @@ class MultiInstance(Case):
         )
         self.assertEqual(failures(run), set())
         found = {}
-        for file in (self.folder / "out" / "runs").rglob("*.ndjson"):
+        for file in Path("out/runs").rglob("*.ndjson"):
             for value in (json.loads(line)["value"] for line in file.read_text().splitlines()):
                 if value.get("name") == "x":
                     found.setdefault(value["processInstanceKey"], []).append(value["value"])

@@ -5,7 +5,8 @@ import re
 from pathlib import Path
 
 import pytest
-from operations_suite import GAP, STORE, Case, requests, scenario
+from commands import run_result, waggle, write_scenario
+from operations_suite import GAP, STORE, Operations, requests, scenario
 
 ROOT = Path(__file__).resolve().parents[2]
 RECORDERS = [{"id": "r", "type": "recorder"}, {"id": "other", "type": "recorder"}]
@@ -33,10 +34,9 @@ def stop(broker, at, length="1s", fault="broker.stop"):
     return {"at": f"{at}s", "fault": fault, "target": {"broker": broker}, "for": length}
 
 
-class ForcedRemoval(Case):
+class ForcedRemoval(Operations):
     def checked(self, document):
-        done = self.waggle("check", self.write(document))
-        self.assertEqual(done.returncode, 0, done.stderr)
+        done = waggle("check", write_scenario(document))
         return " ".join(done.stderr.split())
 
     def test_check_warns_exactly_if_a_majority_is_removed(self):
@@ -61,8 +61,8 @@ class ForcedRemoval(Case):
         (warning,) = self.run_one(removal(3, 3, [1, 2]), GAP)["warnings"]
         self.assertEqual((warning["kind"], warning["subject"]), ("unsafe-removal", "step 1"))
         reporters = ("--reporter", "html=page.html", "--reporter", "md=page.md")
-        done = self.waggle("run", "s.yaml", "--seeds", "2", *reporters)
-        pages = [(self.folder / name).read_text() for name in ("page.html", "page.md")]
+        done = waggle("run", "s.yaml", "--seeds", "2", *reporters, code=4)
+        pages = [Path(name).read_text() for name in ("page.html", "page.md")]
         for text in (done.stdout, *pages):
             self.assertIn("step 1 can lose committed records", text)
         self.assertEqual(" ".join(done.stdout.split()).count("can lose committed"), 1)
@@ -71,12 +71,9 @@ class ForcedRemoval(Case):
         self.assertEqual(subjects(self.run_one(removal(3, 3, [2]))), [])
 
 
-class KnownDefects(Case):
+class KnownDefects(Operations):
     def result_of(self, document):
-        words = ("--seed", "1", "--shrink", "off", "--format", "json")
-        done = self.waggle("run", self.write(document), *words)
-        self.assertIn(done.returncode, (0, 1), done.stderr)
-        return json.loads(done.stdout)["runs"][0]
+        return run_result(write_scenario(document), "--shrink", "off", code=(0, 1))
 
     def assert_reaches(self, quirk, document, harmless):
         """With the changes in `harmless`, the scenario avoids the situation."""
@@ -200,15 +197,14 @@ class KnownDefects(Case):
     def test_reported_behaviour_rejects_an_upgrade(self):
         upgrade = [{"at": "2s", "do": "upgrade", "version": "8.8"}]
         document = brief("8.7", upgrade, cluster={"behaviour": "reported"})
-        done = self.waggle("check", self.write(document))
-        self.assertEqual(done.returncode, 2)
+        done = waggle("check", write_scenario(document), code=2)
         self.assertIn("`behaviour: reported` cannot be combined with an upgrade", done.stderr)
 
     def test_the_manual_and_the_program_give_the_same_versions(self):
         page = (ROOT / "docs/reference/quirks.md").read_text()
         documented = dict(re.findall(r"(?m)^\| `(\S+)` \| (8\.\d+ to 8\.\d+) \|", page))
-        listed = self.waggle("list", "--quirks").stdout
+        listed = waggle("list", "--quirks").stdout
         versions = dict(re.findall(r"(?m)^(\S+)\n.*\(versions: (.*)\)$", listed))
         self.assertEqual({k: v for k, v in versions.items() if v != "unknown"}, documented)
         for quirk in ("resume-makes-zero", "last-ack-wins"):
-            self.assertIn(f"Versions: {versions[quirk]}", self.waggle("explain", quirk).stdout)
+            self.assertIn(f"Versions: {versions[quirk]}", waggle("explain", quirk).stdout)

@@ -35,13 +35,11 @@ set(WG_SANITIZE "" CACHE STRING "sanitizers, e.g. address,undefined")
 option(WG_COVERAGE "count line and branch coverage" OFF)
 option(WG_FUZZ "build libFuzzer targets (clang)" OFF)
 option(WG_WERROR "treat the warnings of a tested compiler as errors, as script/test does" OFF)
-option(WG_LTO "link-time optimisation" OFF)
+option(WG_LTO "link-time optimisation of the inner loops of a run" OFF)
 option(WG_QUICK_BUILD "do not optimise the libraries in which tests spend little time" OFF)
-# With link-time optimisation, each test program would optimise the libraries again.
-include(CMakeDependentOption)
-cmake_dependent_option(WG_UNIT_TESTS "build the C unit tests and the fuzz replays" ON "NOT WG_LTO" OFF)
 string(COMPARE NOTEQUAL "${PROJECT_SOURCE_DIR}" "${CMAKE_SOURCE_DIR}" is_fetched)
 option(WG_UNITY "compile several files at once, for a faster first build" ${is_fetched})
+option(WG_OPTIMIZE_BY_LIBRARY "optimise each library only as much as it needs (wg_optimize)" OFF)
 set(WG_PROFILE "" CACHE STRING "generate or use: the two passes of `script/build tuned` (gcc)")
 
 if(PROJECT_IS_TOP_LEVEL)
@@ -73,11 +71,7 @@ if(WG_LTO AND NOT WG_LTO_WORKS)
     set(WG_LTO OFF)
   endif()
 endif()
-if(WG_LTO)
-  set(CMAKE_INTERPROCEDURAL_OPTIMIZATION ON)
-endif()
 
-find_program(WG_LLD NAMES ld.lld-${WG_NEEDS_CLANG} ld.lld) # links the many test programs faster
 find_program(WG_CCACHE ccache)
 if(PROJECT_IS_TOP_LEVEL AND WG_CCACHE AND NOT CMAKE_C_COMPILER_LAUNCHER AND NOT WG_PROFILE)
   set(CMAKE_C_COMPILER_LAUNCHER ${WG_CCACHE})
@@ -92,6 +86,15 @@ elseif(WG_PROFILE STREQUAL "use")
 endif()
 
 find_package(PkgConfig REQUIRED)
+if(PROJECT_IS_TOP_LEVEL) # Ninja then configures again when a library has been installed
+  pkg_get_variable(folders pkg-config pc_path)
+  string(REPLACE ":" ";" folders "${folders}")
+  foreach(folder ${folders})
+    if(IS_DIRECTORY ${folder})
+      set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${folder})
+    endif()
+  endforeach()
+endif()
 pkg_check_modules(YAML REQUIRED IMPORTED_TARGET yaml-0.1)
 pkg_check_modules(JANSSON REQUIRED IMPORTED_TARGET jansson)
 pkg_check_modules(MD REQUIRED libmd)
@@ -117,26 +120,17 @@ if(PROJECT_IS_TOP_LEVEL)
   pkg_check_modules(SQLITE IMPORTED_TARGET sqlite3) # an example exporter stores in it
 endif()
 
-if((WG_LTO OR WG_UNITY) AND PROJECT_IS_TOP_LEVEL AND CMAKE_BUILD_TYPE STREQUAL "Release" AND NOT WG_PROFILE)
-  set(WG_OPTIMIZE_BY_LIBRARY ON)
-else()
-  set(WG_OPTIMIZE_BY_LIBRARY OFF)
-endif()
-
-# wg_optimize(target [OPTIMIZE 1|2] [BUSY_IN_TESTS])
-# The first release build is a user's first wait, so only the inner loops of a run keep -O3. OPTIMIZE 2 is for the
-# rest of a run, and 1 for code that works before and after it, or mostly waits for other processes.
+# wg_optimize(target [OPTIMIZE 2|1|g|0] [BUSY_IN_TESTS])
+# The first release build is a user's first wait, so only the hottest code keeps -O3. OPTIMIZE 2 is for other code that
+# handles every byte, 1 for the rest of a run, g for code that works before and after it, and 0 for code that runs once.
 # WG_QUICK_BUILD optimises only what is BUSY_IN_TESTS. The rest compiles two to five times as fast that way.
 function(wg_optimize target)
   cmake_parse_arguments(ARG "BUSY_IN_TESTS" "OPTIMIZE" "" ${ARGN})
   if(WG_QUICK_BUILD AND NOT ARG_BUSY_IN_TESTS)
     target_compile_options(${target} PRIVATE -O0)
   endif()
-  if(WG_OPTIMIZE_BY_LIBRARY AND ARG_OPTIMIZE)
+  if(WG_OPTIMIZE_BY_LIBRARY AND DEFINED ARG_OPTIMIZE)
     target_compile_options(${target} PRIVATE -O${ARG_OPTIMIZE})
-    if(ARG_OPTIMIZE EQUAL 1)
-      set_target_properties(${target} PROPERTIES INTERPROCEDURAL_OPTIMIZATION OFF)
-    endif()
   endif()
 endfunction()
 
@@ -160,29 +154,24 @@ function(wg_folder_library name)
   wg_library(${name} ${ARG_UNPARSED_ARGUMENTS} SOURCES ${sources} DEPS ${ARG_DEPS})
 endfunction()
 
-# wg_link_as_is(target): no link-time optimisation of its own code. For tests, whose speed does not matter.
-function(wg_link_as_is target)
-  set_target_properties(${target} PROPERTIES INTERPROCEDURAL_OPTIMIZATION OFF)
-  get_target_property(type ${target} TYPE)
-  if(WG_LTO AND type STREQUAL "EXECUTABLE") # the libraries still need it
-    target_link_options(${target} PRIVATE $<IF:$<C_COMPILER_ID:GNU>,-flto=auto,-flto>)
-  elseif(WG_LLD AND CMAKE_C_COMPILER_ID STREQUAL "Clang" AND type STREQUAL "EXECUTABLE")
-    target_link_options(${target} PRIVATE --ld-path=${WG_LLD} LINKER:--as-needed)
+# For the programs that are added afterwards. The usual linker takes several times as long for each of the many tests.
+function(wg_link_with_lld)
+  find_program(WG_LLD NAMES ld.lld-${WG_NEEDS_CLANG} ld.lld)
+  if(WG_LLD)
+    file(MAKE_DIRECTORY ${PROJECT_BINARY_DIR}/lld) # GCC takes a folder, and only this name
+    file(CREATE_LINK ${WG_LLD} ${PROJECT_BINARY_DIR}/lld/ld.lld SYMBOLIC)
+    add_link_options("$<$<STREQUAL:$<TARGET_PROPERTY:TYPE>,EXECUTABLE>:-B${PROJECT_BINARY_DIR}/lld;-fuse-ld=lld;LINKER:--as-needed,--threads=1>")
   endif()
 endfunction()
 
 # A time limit only ends a test that hangs. On a busy machine, a test takes many times as long as usual.
 set(WG_HANG_SECONDS 1200)
 
-# wg_unit_test(name target argument...): a C test program. Without WG_UNIT_TESTS it is only built on request.
+# wg_unit_test(name target argument...): a C test program.
 function(wg_unit_test name target)
   add_test(NAME ${name} COMMAND ${target} ${ARGN} WORKING_DIRECTORY ${PROJECT_SOURCE_DIR})
   set_tests_properties(${name} PROPERTIES TIMEOUT ${WG_HANG_SECONDS} LABELS unit)
   add_dependencies(unit_tests ${target})
-  if(NOT WG_UNIT_TESTS)
-    set_target_properties(${target} PROPERTIES EXCLUDE_FROM_ALL ON)
-    set_tests_properties(${name} PROPERTIES DISABLED ON)
-  endif()
 endfunction()
 
 # wg_test_sources(variable f.c ...): the sources of a test program. Harnesses, which dozens of programs have in
@@ -202,22 +191,23 @@ function(wg_test_sources variable)
       add_library(${harness} OBJECT ${source})
       target_include_directories(${harness} PRIVATE ${PROJECT_SOURCE_DIR}/tests)
       target_link_libraries(${harness} PRIVATE wg_base PkgConfig::CMOCKA)
-      set_target_properties(${harness} PROPERTIES INTERPROCEDURAL_OPTIMIZATION OFF)
     endif()
     list(APPEND sources $<TARGET_OBJECTS:${harness}>)
   endforeach()
   set(${variable} ${sources} PARENT_SCOPE)
 endfunction()
 
-# wg_test(name SOURCES f.c ... DEPS target ...): one cmocka program, one ctest entry.
+# wg_test(name [SLOW] SOURCES f.c ... DEPS target ...): one cmocka program, one ctest entry.
 function(wg_test name)
-  cmake_parse_arguments(ARG "" "" "SOURCES;DEPS" ${ARGN})
+  cmake_parse_arguments(ARG "SLOW" "" "SOURCES;DEPS" ${ARGN})
   wg_test_sources(sources ${ARG_SOURCES})
   add_executable(test_${name} ${sources})
   target_include_directories(test_${name} PRIVATE ${PROJECT_SOURCE_DIR} ${PROJECT_SOURCE_DIR}/tests)
   target_link_libraries(test_${name} PRIVATE ${ARG_DEPS} PkgConfig::CMOCKA)
-  wg_link_as_is(test_${name})
   wg_unit_test(${name} test_${name})
+  if(ARG_SLOW)
+    set_property(TEST ${name} APPEND PROPERTY LABELS slow)
+  endif()
 endfunction()
 
 add_subdirectory(engine)
@@ -226,16 +216,18 @@ add_subdirectory(exporters)
 add_subdirectory(reports)
 add_subdirectory(sim)
 get_property(libraries GLOBAL PROPERTY WG_LIBRARIES)
-if(WG_QUICK_BUILD)
-  wg_link_as_is(waggle)
-endif()
+include(packaging/inner_loops.cmake)
 if(WG_UNITY)
   include(packaging/unity.cmake)
   set(grouped ${libraries} sim_search_engine)
-  if(WG_UNIT_TESTS AND PROJECT_IS_TOP_LEVEL) # some link only a part of these, and replace the rest
+  if(PROJECT_IS_TOP_LEVEL) # some tests link only a part of these, and replace the rest
     list(REMOVE_ITEM grouped sim_run wg_backup wg_logstream wg_snapshot)
   endif()
   wg_unity(${grouped})
+endif()
+wg_link_optimized(waggle sim_cli)
+if(WG_LTO)
+  target_link_libraries(waggle PRIVATE wg_inner_files)
 endif()
 list(TRANSFORM libraries REPLACE ".+" "$<TARGET_FILE:\\0>")
 set_property(GLOBAL PROPERTY WG_PRODUCT_LIBRARIES ${libraries})
@@ -246,7 +238,8 @@ elseif(PROJECT_IS_TOP_LEVEL)
   enable_testing()
   add_custom_target(unit_tests)
   include_directories(engine) # tests may use internal headers
-  add_subdirectory(tests)
   add_subdirectory(bench EXCLUDE_FROM_ALL)
+  wg_link_with_lld()
+  add_subdirectory(tests)
   add_subdirectory(fuzz)
 endif()

@@ -1,5 +1,5 @@
 # Exporters see the host by waggle/exporter.h alone.
-wg_library(wg_exporter_common BUSY_IN_TESTS
+wg_library(wg_exporter_common OPTIMIZE 2 BUSY_IN_TESTS
            SOURCES common/args.c common/names.c common/bulk.c common/bulk_exporter.c
            common/sink_document.c common/json_scan.c common/dates.c
            common/search_client.c common/search_bulk.c common/search_schema.c)

@@ -1,4 +1,4 @@
-wg_folder_library(wg_reports OPTIMIZE 1 SUBFOLDERS compare figures findings overview verdict why
+wg_folder_library(wg_reports OPTIMIZE g SUBFOLDERS compare figures findings overview verdict why
                   DEPS sim_base wg_dumps PkgConfig::JANSSON m)
 add_subdirectory(import)
 add_subdirectory(html)

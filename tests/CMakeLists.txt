@@ -13,12 +13,7 @@ endfunction()
 add_executable(waggle_fake ${PROJECT_SOURCE_DIR}/sim/cli/main.c cli/fake_run.c)
 target_compile_definitions(waggle_fake PRIVATE _GNU_SOURCE)
 target_link_libraries(waggle_fake PRIVATE sim_cli)
-wg_link_as_is(waggle_fake)
 set(fake $<TARGET_FILE:waggle_fake>)
-if(NOT WG_UNIT_TESTS) # like the other test programs, it comes from the build `check`
-  set_target_properties(waggle_fake PROPERTIES EXCLUDE_FROM_ALL ON)
-  set(fake ${PROJECT_SOURCE_DIR}/build/check/tests/waggle_fake)
-endif()
 
 # Tests that cannot even be built are skipped like others.
 if(NOT MSGPACK_FOUND)
@@ -66,7 +61,7 @@ set(python_in_root env -C ${root} -u WAGGLE_SHRINK -u WAGGLE_REPEAT ${python})
 
 wg_command_test(golden_traces ${python} ${here}/golden/golden_traces.py ${waggle} LABELS sanitized)
 wg_command_test(cli ${python} ${here}/cli/cli_suite.py ${fake} ${waggle} LABELS slow)
-wg_command_test(wire ${python} ${here}/codec/wire_suite.py ${waggle})
+wg_command_test(wire ${python} ${here}/codec/wire_suite.py ${waggle} LABELS slow)
 wg_command_test(exporter_metrics env WAGGLE=${waggle} ${python} ${here}/cluster/exporter_metrics.py)
 wg_command_test(report_sums env WAGGLE=${waggle} ${python} ${here}/cluster/report_sums.py)
 wg_command_test(faults_fire ${python} ${here}/cluster/faults_fire.py ${waggle} ${root} LABELS slow)
@@ -76,7 +71,7 @@ wg_command_test(gallery ${python} ${here}/scenarios/gallery_suite.py ${waggle} $
 wg_command_test(coverage ${python} ${here}/scenarios/coverage_suite.py ${waggle} ${root} LABELS slow costly)
 set(plugin_errors ${python} ${here}/native/plugin_suite.py ${waggle})
 set(fixtures tests/unit/exporting/fixtures)
-wg_command_test(plugin_errors ${plugin_errors} ${root}/build/check/${fixtures} LABELS slow)
+wg_command_test(plugin_errors ${plugin_errors} ${root}/build/release/${fixtures} LABELS slow)
 if(WG_SANITIZE)
   wg_command_test(plugin_errors_sanitized ${plugin_errors} ${PROJECT_BINARY_DIR}/${fixtures} sanitized LABELS slow sanitized)
   wg_command_test(rare_sanitized ${waggle} run ${root}/scenarios/rare --seeds 1 --quiet --out rare LABELS slow sanitized)
@@ -89,10 +84,9 @@ wg_command_test(smoke_run ${waggle} run ${root}/scenarios/quickstart.yaml --seed
 set(sample nemesis-everything processes/nemesis-events search/nemesis-search)
 list(TRANSFORM sample REPLACE ".+" "scenarios/\\0.yaml")
 set(determinism ${python_in_root} script/determinism --seeds 1..1 --combined)
-wg_command_test(determinism_short ${determinism} --presets check --warm-up 1 scenarios/torn-write-and-power-loss.yaml
+wg_command_test(determinism_short ${determinism} --presets release --warm-up 1 scenarios/torn-write-and-power-loss.yaml
                 LABELS slow)
-wg_command_test(determinism ${determinism} --presets check,asan-ubsan ${sample} LABELS slow costly)
-wg_command_test(determinism_of_release ${determinism} --presets check,release ${sample} LABELS slow costly)
+wg_command_test(determinism ${determinism} --presets release,asan-ubsan ${sample} LABELS slow costly)
 
 get_property(libraries GLOBAL PROPERTY WG_PRODUCT_LIBRARIES)
 wg_command_test(tidy ${python} ${here}/tidy/tidy.py ${root} --libraries ${libraries})

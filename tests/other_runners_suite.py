@@ -24,7 +24,7 @@ def ctest_cases(preset, *marks):
 
 @pytest.mark.parametrize(
     ("preset", "name"),
-    [*ctest_cases("check"), *ctest_cases("asan-ubsan", pytest.mark.slow, pytest.mark.costly)],
+    [*ctest_cases(built.PRESET), *ctest_cases("asan-ubsan", pytest.mark.slow, pytest.mark.costly)],
 )
 def test_ctest(preset, name):
     done = execute("ctest", "--preset", preset, "-R", f"^{name}$", cwd=built.ROOT)

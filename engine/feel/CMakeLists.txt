@@ -1,4 +1,4 @@
-wg_library(wg_feel OPTIMIZE 2
+wg_library(wg_feel OPTIMIZE 1
            SOURCES ai_parameters.c builtin_json.c builtin_range.c real.c
                    builtin.c builtin_context.c builtin_list.c builtin_number.c builtin_text.c builtin_time.c
                    calendar.c characters.c convert.c cron.c decimal.c evaluate.c feel.c iso8601.c letter_case.c

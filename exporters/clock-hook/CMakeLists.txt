@@ -20,5 +20,4 @@ foreach(target wg_clock_objects wg_clock_hook)
   target_compile_definitions(${target} PRIVATE _GNU_SOURCE=)
   target_compile_options(${target} PRIVATE -O2 -U_FORTIFY_SOURCE -fno-sanitize=all
                          -fno-omit-frame-pointer -fno-optimize-sibling-calls)
-  wg_link_as_is(${target})
 endforeach()

@@ -10,4 +10,3 @@ target_include_directories(wg_guard_hook PRIVATE ${PROJECT_SOURCE_DIR})
 target_compile_definitions(wg_guard_hook PRIVATE _GNU_SOURCE=)
 target_compile_options(wg_guard_hook PRIVATE -O2 -U_FORTIFY_SOURCE -U_FILE_OFFSET_BITS
                        -fno-sanitize=all -fno-omit-frame-pointer)
-wg_link_as_is(wg_guard_hook)

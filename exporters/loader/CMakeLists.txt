@@ -1,4 +1,4 @@
-wg_library(wg_exporter_loader OPTIMIZE 1 SOURCES loader.c builtin.c private_copy.c launch.c java.c debugger.c
+wg_library(wg_exporter_loader OPTIMIZE g SOURCES loader.c builtin.c private_copy.c launch.c java.c debugger.c
                    gdb_request.c lending.c loans.c
            DEPS wg_exporter_recorder wg_exporter_ndjson wg_exporter_faulty wg_exporter_webhook
                 wg_exporter_rdbms

@@ -1,1 +1,1 @@
-wg_library(wg_exporter_ndjson SOURCES ndjson.c DEPS wg_exporter_common)
+wg_library(wg_exporter_ndjson OPTIMIZE 2 SOURCES ndjson.c DEPS wg_exporter_common)

@@ -2,4 +2,3 @@
 add_library(sqlite-exporter MODULE exporter.c)
 target_include_directories(sqlite-exporter PRIVATE ${PROJECT_SOURCE_DIR}/engine/include)
 target_link_libraries(sqlite-exporter PRIVATE PkgConfig::SQLITE)
-wg_link_as_is(sqlite-exporter)

@@ -1,1 +1,1 @@
-wg_library(wg_exporter_webhook SOURCES webhook.c DEPS wg_exporter_common)
+wg_library(wg_exporter_webhook OPTIMIZE 1 SOURCES webhook.c DEPS wg_exporter_common)

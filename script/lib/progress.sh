@@ -35,3 +35,30 @@ stop_progress() {
     { kill "$progress_dots" && wait "$progress_dots"; } 2>/dev/null || true
     echo " $1" >&2
 }
+
+# usage: show_build_progress LABEL
+# Reads the output of CMake and Ninja, and succeeds if its last line is "succeeded". Prints nothing if
+# there was no work.
+show_build_progress() {
+    shown='' last=''
+    while IFS= read -r line; do
+        last=$line stage=$shown
+        case $line in
+        '-- '*) stage=configuring ;;
+        *'] Re-'*) ;; # Ninja checks whether to configure
+        '['[0-9]*/[0-9]*'] '*)
+            steps=${line%%]*}
+            finished=${steps%/*} total=${steps#*/}
+            stage=$((${finished#?} * 10 / total * 10))%
+            [ $((total - ${finished#?})) -gt 1 ] || stage=linking
+            ;;
+        esac
+        [ "$stage" != "$shown" ] || continue
+        [ -n "$shown" ] || printf '%s:' "$1" >&2
+        printf ' %s' "$stage" >&2
+        shown=$stage
+    done
+    [ "$last" = succeeded ] && stage="done" || stage=failed
+    [ -z "$shown" ] || echo " $stage" >&2
+    [ "$last" = succeeded ]
+}

@@ -21,22 +21,20 @@ RESULTS = ROOT / "build/test-results"
 WORKERS = str(len(os.sched_getaffinity(0)) + 1)
 TIMES = RESULTS / "times.tsv"
 LONGEST_SHOWN = 10
+PRESET = os.environ.get("WAGGLE_PRESET") or "release"
 
 
 class Step(NamedTuple):
     name: str
     markers: str
-    preset: str = "check"  # whose program is tested
-    builds: tuple[str, ...] = ("check",)  # each a preset, and its targets if it needs only some
+    builds: tuple[str, ...] = (PRESET,)
 
 
-QUICK = Step("quick", "unit")
+QUICK = Step("quick", "unit and not slow")
 FAST = Step("fast", "not slow and not costly and not campaign")
 SLOW = Step("slow", "slow and not costly and not campaign")
 # tests/other_runners_suite.py repeats those that are marked `sanitized`, with sanitizers.
-COSTLY = Step(
-    "costly", "costly and not campaign", "release", ("check", "release waggle", "asan-ubsan")
-)
+COSTLY = Step("costly", "costly and not campaign", (PRESET, "asan-ubsan"))
 
 
 def parse_arguments() -> argparse.Namespace:
@@ -79,14 +77,13 @@ def pytest_command(step: Step, options: argparse.Namespace) -> list[str]:
     return [*command, "-n", WORKERS, f"--times={TIMES}", f"--junit-xml={RESULTS}/{step.name}.xml"]
 
 
-def timed(title: str, command: list[str], preset: str, codes: tuple[int, ...] = (0,)) -> bool:
+def timed(title: str, command: list[str], codes: tuple[int, ...] = (0,)) -> bool:
     def cpu_seconds() -> float:
         return float(sum(resource.getrusage(resource.RUSAGE_CHILDREN)[:2]))
 
     print(f"== {title}", flush=True)
     started, used = time.monotonic(), cpu_seconds()
-    variables = os.environ | {"WAGGLE_PRESET": preset}
-    passed = subprocess.run(command, cwd=ROOT, env=variables, check=False).returncode in codes
+    passed = subprocess.run(command, cwd=ROOT, check=False).returncode in codes
     cost = f"{time.monotonic() - started:.0f} s, {cpu_seconds() - used:.0f} CPU s"
     print(f"== {title}: {'done' if passed else 'FAILED'} in {cost}", flush=True)
     return passed
@@ -94,13 +91,13 @@ def timed(title: str, command: list[str], preset: str, codes: tuple[int, ...] = 
 
 def run(steps: list[Step], options: argparse.Namespace) -> bool:
     builds = dict.fromkeys(build for step in steps for build in step.builds if not options.list)
-    if not all(timed(f"build {each}", ["script/build", *each.split()], "") for each in builds):
+    if not all(timed(f"build {each}", ["script/build", each]) for each in builds):
         return False
     passed = True
     # pytest's exit code is 5 if it has selected nothing.
     codes = (0, 5) if options.names or options.retry else (0,)
     for step in steps:
-        passed &= timed(f"{step.name} tests", pytest_command(step, options), step.preset, codes)
+        passed &= timed(f"{step.name} tests", pytest_command(step, options), codes)
     return passed
 
 
@@ -167,7 +164,7 @@ def main() -> bool:
     os.environ["WAGGLE_TEST_RESULTS"] = str(RESULTS)
     passed = run(steps, options)
     if options.real:
-        passed &= timed("real servers", ["script/search", "real-servers"], "release")
+        passed &= timed("real servers", ["script/search", "real-servers"])
     print_longest()
     return summarize(passed, options)
 

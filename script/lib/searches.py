@@ -281,7 +281,7 @@ def sizes(context: Context) -> Findings:
     files = [*Path("tests").rglob("*_suite.py"), *Path("tests").rglob("test_*.py")]
     suites = [str(path) for path in files if "CAMPAIGN" in path.read_text()]
     findings = each_of(context, random.sample(suites, len(suites)))
-    c_tests = ["env", "WAGGLE_CAMPAIGN=1", "ctest", "--test-dir", "build/check", "-L", "unit"]
+    c_tests = ["env", "WAGGLE_CAMPAIGN=1", "ctest", "--test-dir", "build/release", "-L", "unit"]
     c_tests += ["--output-on-failure", "--no-tests=error"]
     add_trial(findings, c_tests, context.out / "ctest.log")
     return findings

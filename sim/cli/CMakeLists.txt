@@ -1,4 +1,4 @@
-wg_folder_library(sim_cli OPTIMIZE 1
+wg_folder_library(sim_cli OPTIMIZE 0
                   EXCEPT main.c minimal_ubsan.c
                   DEPS sim_capacity sim_cli_reference sim_kit_fuzzer sim_live sim_swarm sim_tools_backup sim_tools_formats)
 # Rows of option tables leave out the subject and the subcommands where they have none.
@@ -41,7 +41,6 @@ if(WG_STATIC_YAML AND WG_STATIC_JANSSON)
 else()
   message(STATUS "libyaml.a or libjansson.a is missing: plugins must hide symbols with their names")
 endif()
-target_link_libraries(waggle PRIVATE sim_cli)
 set_target_properties(waggle PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${PROJECT_BINARY_DIR})
 # Manual page and completion say what the program knows of its commands.
 add_custom_command(TARGET waggle POST_BUILD

@@ -1,2 +1,2 @@
-wg_folder_library(sim_storage_checks OPTIMIZE 2 SUBFOLDERS checks experiments
+wg_folder_library(sim_storage_checks OPTIMIZE 1 SUBFOLDERS checks experiments
                   DEPS sim_exporter_host sim_real_sink wg_import)

@@ -1,4 +1,4 @@
-wg_folder_library(sim_sweep OPTIMIZE 1 DEPS sim_run sim_scenario wg_html)
+wg_folder_library(sim_sweep OPTIMIZE g DEPS sim_run sim_scenario wg_html)
 
 # Results do not depend on the compiler, its options or the folder, so only sources identify a build.
 set(patterns sim/scenario/histories/* exporters/python-hook/*.py exporters/java-host/src/*.java)

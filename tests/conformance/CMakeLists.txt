@@ -16,16 +16,14 @@ wg_test(conf_defaults SOURCES test_defaults.c ${PROJECT_SOURCE_DIR}/tests/unit/p
 add_library(fixture_context MODULE fixtures/context.c)
 target_include_directories(fixture_context PRIVATE ${PROJECT_SOURCE_DIR}/engine/include)
 set_target_properties(fixture_context PROPERTIES
-                      LIBRARY_OUTPUT_DIRECTORY ${CMAKE_CURRENT_BINARY_DIR}/fixtures
-                      INTERPROCEDURAL_OPTIMIZATION OFF)
+                      LIBRARY_OUTPUT_DIRECTORY ${CMAKE_CURRENT_BINARY_DIR}/fixtures)
 # Two builds of one exporter, for the upgrades of tests/cluster/operations_suite.py.
 foreach(format one two)
   add_library(fixture_format_${format} MODULE fixtures/format.c)
   target_include_directories(fixture_format_${format} PRIVATE ${PROJECT_SOURCE_DIR}/engine/include)
   target_compile_definitions(fixture_format_${format} PRIVATE FORMAT="${format}")
   set_target_properties(fixture_format_${format} PROPERTIES
-                        LIBRARY_OUTPUT_DIRECTORY ${CMAKE_CURRENT_BINARY_DIR}/fixtures
-                        INTERPROCEDURAL_OPTIMIZATION OFF)
+                        LIBRARY_OUTPUT_DIRECTORY ${CMAKE_CURRENT_BINARY_DIR}/fixtures)
 endforeach()
 set(exporters ${PROJECT_SOURCE_DIR}/exporters)
 add_library(fixture_recorder MODULE fixtures/recorder_entry.c ${exporters}/recorder/recorder.c
@@ -35,8 +33,7 @@ target_include_directories(fixture_recorder PRIVATE ${PROJECT_SOURCE_DIR} ${PROJ
 target_link_libraries(fixture_recorder PRIVATE sim_base PkgConfig::JANSSON)
 target_compile_definitions(fixture_recorder PRIVATE _GNU_SOURCE)
 set_target_properties(fixture_recorder PROPERTIES
-                      LIBRARY_OUTPUT_DIRECTORY ${CMAKE_CURRENT_BINARY_DIR}/fixtures
-                      INTERPROCEDURAL_OPTIMIZATION OFF)
+                      LIBRARY_OUTPUT_DIRECTORY ${CMAKE_CURRENT_BINARY_DIR}/fixtures)
 wg_test(conf_port SOURCES test_port.c ${PROJECT_SOURCE_DIR}/tests/unit/exporting/port_harness.c
         DEPS sim_exporter_host)
 target_compile_definitions(test_conf_port PRIVATE

@@ -1,10 +1,10 @@
 # `waggle plugin`, and what leads an exporter's author to his line of code.
-wg_test(kit_records SOURCES test_records.c DEPS sim_kit_fuzzer)
+wg_test(kit_records SLOW SOURCES test_records.c DEPS sim_kit_fuzzer)
 wg_test(kit_lives SOURCES test_lives.c DEPS sim_kit_fuzzer)
-wg_test(kit_domains SOURCES test_domains.c DEPS sim_kit_fuzzer)
+wg_test(kit_domains SLOW SOURCES test_domains.c DEPS sim_kit_fuzzer)
 wg_test(kit_baseline_files SOURCES test_baselines.c DEPS sim_kit_fuzzer)
 wg_test(kit_idle_processors SOURCES test_idle_processors.c DEPS sim_kit_fuzzer)
 wg_test(kit_retries SOURCES test_retries.c DEPS sim_kit_fuzzer)
 wg_test(kit_lcov SOURCES test_lcov.c DEPS sim_kit_fuzzer)
 wg_test(kit_memory_growth SOURCES test_memory_growth.c DEPS sim_kit_fuzzer)
-wg_test(kit_plans SOURCES test_plans.c DEPS sim_kit_fuzzer)
+wg_test(kit_plans SLOW SOURCES test_plans.c DEPS sim_kit_fuzzer)

@@ -6,6 +6,7 @@ import sys
 from pathlib import Path
 from unittest import mock
 
+import built
 import cases
 import commands
 import other_runners_suite
@@ -139,8 +140,8 @@ def test_ci_runs_each_regression_test_in_exactly_one_step_and_no_campaign(marker
 
 
 def test_the_queue_has_every_test_of_ctest():
-    listed = commands.must("ctest", "--test-dir", cases.ROOT / "build/check", "-N")
-    queued = [case.values[1] for case in other_runners_suite.ctest_cases("check")]
+    listed = commands.must("ctest", "--test-dir", built.BUILD, "-N")
+    queued = [case.values[1] for case in other_runners_suite.ctest_cases(built.PRESET)]
     assert queued and queued == re.findall(r"Test +#\d+: (\S+)", listed)
 
 

@@ -2,5 +2,4 @@
 foreach(name exporter jobs_only)
   add_library(own_storage_${name} MODULE ${name}.c)
   target_include_directories(own_storage_${name} PRIVATE ${PROJECT_SOURCE_DIR}/engine/include)
-  wg_link_as_is(own_storage_${name})
 endforeach()

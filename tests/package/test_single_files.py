@@ -24,7 +24,7 @@ def errors_of(entry):
 
 @pytest.mark.slow
 def test_each_source_includes_what_it_uses():
-    entries = json.loads((built.ROOT / "build/check/compile_commands.json").read_text())
+    entries = json.loads((built.ROOT / "build/release/compile_commands.json").read_text())
     unities = [each for each in entries if Path(each["file"]).parent.name == "unity"]
     assert unities
     with ThreadPoolExecutor(2) as pool:

@@ -4,4 +4,3 @@ add_executable(s3_checks EXCLUDE_FROM_ALL s3_checks.c ${PROJECT_SOURCE_DIR}/test
                          ${PROJECT_SOURCE_DIR}/tests/lib/test_env.c)
 target_link_libraries(s3_checks PRIVATE sim_store)
 target_compile_definitions(s3_checks PRIVATE _GNU_SOURCE)
-wg_link_as_is(s3_checks)

@@ -37,6 +37,7 @@ def read_list() -> list[tuple[re.Pattern[str], str]]:
 
 
 RULES = read_list()
+ANY_RULE = re.compile("|".join(pattern.pattern for pattern, _ in RULES), re.I)
 
 
 def passages(path: str, text: str) -> Iterator[tuple[int, str]]:
@@ -64,7 +65,7 @@ def check(path: str, text: str) -> list[str]:
     findings = []
     for offset, passage in passages(path, text):
         prose = NOT_WORDS.sub(blank, passage)
-        for pattern, standard in RULES:
+        for pattern, standard in RULES if ANY_RULE.search(prose) else ():
             for match in pattern.finditer(prose):
                 line = text.count("\n", 0, offset + match.start()) + 1
                 words = " ".join(match[0].split())

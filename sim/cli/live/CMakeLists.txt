@@ -1,1 +1,1 @@
-wg_folder_library(sim_live OPTIMIZE 1 DEPS sim_run sim_scenario sim_sweep)
+wg_folder_library(sim_live OPTIMIZE 0 DEPS sim_run sim_scenario sim_sweep)

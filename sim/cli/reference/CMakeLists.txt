@@ -1,1 +1,1 @@
-wg_folder_library(sim_cli_reference OPTIMIZE 1 DEPS sim_scenario)
+wg_folder_library(sim_cli_reference OPTIMIZE 0 DEPS sim_scenario)

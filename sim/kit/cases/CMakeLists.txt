@@ -1,1 +1,1 @@
-wg_folder_library(sim_kit_cases OPTIMIZE 1 SUBFOLDERS baselines generator DEPS sim_kit_target)
+wg_folder_library(sim_kit_cases OPTIMIZE g SUBFOLDERS baselines generator DEPS sim_kit_target)

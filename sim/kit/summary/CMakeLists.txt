@@ -1,1 +1,1 @@
-wg_folder_library(sim_kit_summary OPTIMIZE 1 DEPS sim_kit_findings)
+wg_folder_library(sim_kit_summary OPTIMIZE 0 DEPS sim_kit_findings)

@@ -1,4 +1,4 @@
-wg_folder_library(sim_kit_target OPTIMIZE 1 SUBFOLDERS coverage DEPS sim_shrink sim_swarm sim_tools_formats)
+wg_folder_library(sim_kit_target OPTIMIZE g SUBFOLDERS coverage DEPS sim_shrink sim_swarm sim_tools_formats)
 foreach(file sitecustomize.py waggle_probes.py waggle_report.py)
   list(APPEND tools python:${file}:exporters/python-coverage/${file})
 endforeach()

@@ -1,1 +1,1 @@
-wg_folder_library(sim_faults OPTIMIZE 2 DEPS sim_cluster)
+wg_folder_library(sim_faults OPTIMIZE 1 DEPS sim_cluster)

@@ -1,1 +1,1 @@
-wg_folder_library(sim_growth OPTIMIZE 1 DEPS sim_cluster wg_exporter_rdbms)
+wg_folder_library(sim_growth OPTIMIZE g DEPS sim_cluster wg_exporter_rdbms)

@@ -1,1 +1,1 @@
-wg_folder_library(sim_operator OPTIMIZE 2 DEPS sim_faults wg_backup)
+wg_folder_library(sim_operator OPTIMIZE g DEPS sim_faults wg_backup)

@@ -1,1 +1,1 @@
-wg_folder_library(sim_story OPTIMIZE 2 BUSY_IN_TESTS DEPS sim_faults)
+wg_folder_library(sim_story OPTIMIZE 1 BUSY_IN_TESTS DEPS sim_faults)

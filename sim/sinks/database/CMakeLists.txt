@@ -1,4 +1,4 @@
-wg_folder_library(sim_database OPTIMIZE 1
+wg_folder_library(sim_database OPTIMIZE g
                   SUBFOLDERS private DEPS sim_os sim_secrets sim_tcp_proxy sim_sink_model wg_base)
 add_subdirectory(private/user_name)
 wg_embed_library(sim_database sim_user_name_library sim/sinks/database/private/programs.h wg_user_name)

@@ -1,1 +1,1 @@
-wg_folder_library(sim_sink_model BUSY_IN_TESTS DEPS sim_spec sim_os wg_codec wg_exporter_common wg_reports)
+wg_folder_library(sim_sink_model OPTIMIZE 2 BUSY_IN_TESTS DEPS sim_spec sim_os wg_codec wg_exporter_common wg_reports)

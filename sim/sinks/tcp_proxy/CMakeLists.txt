@@ -1,1 +1,1 @@
-wg_folder_library(sim_tcp_proxy OPTIMIZE 1 DEPS sim_os sim_wire)
+wg_folder_library(sim_tcp_proxy OPTIMIZE g DEPS sim_os sim_wire)

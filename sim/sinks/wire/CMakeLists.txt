@@ -1,1 +1,1 @@
-wg_folder_library(sim_wire OPTIMIZE 1 DEPS sim_base wg_md)
+wg_folder_library(sim_wire OPTIMIZE g DEPS sim_base wg_md)

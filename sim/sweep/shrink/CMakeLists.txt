@@ -1,1 +1,1 @@
-wg_folder_library(sim_shrink OPTIMIZE 1 DEPS sim_sweep)
+wg_folder_library(sim_shrink OPTIMIZE 0 DEPS sim_sweep)

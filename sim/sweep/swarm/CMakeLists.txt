@@ -1,1 +1,1 @@
-wg_folder_library(sim_swarm OPTIMIZE 1 DEPS sim_sweep wg_exporter_elasticsearch wg_exporter_rdbms)
+wg_folder_library(sim_swarm OPTIMIZE 0 DEPS sim_sweep wg_exporter_elasticsearch wg_exporter_rdbms)

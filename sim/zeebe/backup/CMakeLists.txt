@@ -1,1 +1,1 @@
-wg_folder_library(sim_tools_backup OPTIMIZE 1 DEPS sim_tools_formats sim_store wg_codec wg_journal wg_reports)
+wg_folder_library(sim_tools_backup OPTIMIZE g DEPS sim_tools_formats sim_store wg_codec wg_journal wg_reports)

@@ -1,1 +1,1 @@
-wg_folder_library(sim_deployment OPTIMIZE 1 DEPS sim_spring sim_spec)
+wg_folder_library(sim_deployment OPTIMIZE 0 DEPS sim_spring sim_spec)

@@ -3,4 +3,3 @@ wg_test(feel_properties SOURCES test_properties.c DEPS wg_feel)
 
 add_executable(feel_answers answers.c)
 target_link_libraries(feel_answers PRIVATE wg_feel)
-wg_link_as_is(feel_answers)

@@ -328,8 +328,8 @@ SKIPPED(NOT_COMPACTED, "not-compacted", "retention", .untested = WG_GAP_SKIPPED_
         .meaning = "No log was compacted, although there was load.",
         .remedy = "release what holds the log")
 SKIPPED(COMPACTION_OFF, "compaction-off", "retention", .effect = WG_EFFECT_ROW,
-        .meaning = "No log was compacted, because of `verify: brief`, a `writtenFor` before 0.11, "
-                   "or continuous backups without a schedule.",
+        .meaning = "No log was compacted, because of `verify: brief`, continuous backups without "
+                   "a schedule, or the replay of an old recording.",
         .harmless = "The scenario asks for that, and the summary says that retention was not "
                     "checked.")
 SKIPPED(NOT_PURGED, "not-purged", "exporter-purge", .untested = WG_GAP_SKIPPED_CHECK,

@@ -27,7 +27,7 @@ struct sim_release_name sim_release_name(uint32_t release) {
     return name;
 }
 
-uint32_t sim_release() {
+struct sim_release_name sim_simulator_name() {
     uint32_t own = sim_release_parse(CLI_VERSION);
-    return own > SIM_RELEASE_OF_DEFAULTS ? own : SIM_RELEASE_OF_DEFAULTS;
+    return sim_release_name(own > SIM_RELEASE_0_12 ? own : SIM_RELEASE_0_12);
 }

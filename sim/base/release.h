@@ -1,4 +1,5 @@
-/* Releases of Waggle, as stored files name them. */
+/* Releases of Waggle, as stored files name them. Only the code that opens such files may compare
+ * them; the test `tidy` has its list. */
 #ifndef SIM_BASE_RELEASE_H
 #define SIM_BASE_RELEASE_H
 
@@ -6,10 +7,10 @@
 
 /* As a number that ascends with the releases. */
 #define SIM_RELEASE(major, minor, patch) ((major) * 1'000'000u + (minor) * 1'000u + (patch))
-/* The last releases of two sets of defaults, and the first one of the present set. */
 #define SIM_RELEASE_0_9 SIM_RELEASE(0, 9, 0)
 #define SIM_RELEASE_0_10 SIM_RELEASE(0, 10, 0)
-#define SIM_RELEASE_OF_DEFAULTS SIM_RELEASE(0, 11, 0)
+#define SIM_RELEASE_0_11 SIM_RELEASE(0, 11, 0)
+#define SIM_RELEASE_0_12 SIM_RELEASE(0, 12, 0)
 
 struct sim_release_name {
     char text[16];
@@ -18,8 +19,8 @@ struct sim_release_name {
 /* The number of "0.11.0"; 0 for any text of another form. */
 uint32_t sim_release_parse(const char *text);
 struct sim_release_name sim_release_name(uint32_t release);
-/* What this build records in its files: its version, or the coming release if that changes the
- * defaults. */
-uint32_t sim_release();
+/* For the headers of recordings: this build's version, or the coming release if runs have changed
+ * since then. */
+struct sim_release_name sim_simulator_name();
 
 #endif

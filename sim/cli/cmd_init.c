@@ -1,7 +1,7 @@
 /* `waggle init`: a scenario or a project to begin with. */
 #include "reports/text.h"
 #include "sim/base/safe_text.h"
-#include "sim/base/release.h"
+#include "sim/base/version.h"
 #include "sim/cli/cli.h"
 #include "sim/cli/deployment_options.h"
 #include "sim/cli/init_project.h"
@@ -113,7 +113,7 @@ static int write_file(const char *path, const char *text) {
 
 static int write_starter(const char *path, const char *version) {
     char *word = wg_shell_word(path), *shown = wg_safe_copy(word);
-    char *text = cli_text(starter, shown, sim_release_name(sim_release()).text, version);
+    char *text = cli_text(starter, shown, CLI_VERSION, version);
     int status = write_file(path, text);
     if (status == CLI_OK) {
         printf("created %s; next: waggle run %s\n", path, word);

@@ -1,6 +1,5 @@
 /* `waggle replay`: one run again, with everything that is known about it. */
 #include "reports/findings/replay_line.h"
-#include "sim/base/release.h"
 #include "sim/cli/cli.h"
 #include "sim/exporter_host/isolation/plugin_tape.h"
 #include "sim/os/files.h"
@@ -9,13 +8,13 @@
 #include "sim/run/faults/timing.h"
 #include "sim/run/observers/trace_filter.h"
 #include "sim/scenario/load_date.h"
-#include "sim/scenario/migration.h"
 #include "sim/scenario/overrides.h"
 #include "sim/sweep/any_moment.h"
 #include "sim/sweep/outcome.h"
 #include "sim/sweep/sweep_report.h"
 #include "sim/sweep/progress.h"
 #include "sim/sweep/provenance.h"
+#include "sim/sweep/recording_header.h"
 #include "sim/sweep/reached_names.h"
 #include "sim/sweep/run_dir.h"
 #include "sim/sweep/run_here.h"
@@ -301,19 +300,6 @@ static int check_recordings(const struct arguments *arguments) {
     return is_valid ? CLI_OK : cli_usage_error("%s", message);
 }
 
-/* The scenario of an earlier release's recording ran with the defaults of that release. */
-static void use_recorded_defaults(struct arguments *arguments) {
-    uint32_t release = cli_release_of_recording(arguments->answers, arguments->choices);
-    if (release == 0 || release >= SIM_RELEASE_OF_DEFAULTS ||
-        release >= sim_release_of_file(arguments->scenario)) {
-        return;
-    }
-    struct sim_release_name name = sim_release_name(release);
-    fprintf(stderr, "waggle: note: the recording has the defaults of %s, so they apply\n",
-            name.text);
-    sim_overrides_add(&arguments->overrides, wg_phrase(SIM_WRITTEN_FOR "=%s", name.text).text);
-}
-
 static void warn_about_origin(const struct arguments *arguments,
                               const struct sim_scenario *scenario) {
     if (arguments->choices != NULL) {
@@ -341,7 +327,8 @@ static int run(const struct cli *cli, int argc, char **argv) {
         status = check_recordings(&arguments);
     }
     if (status == CLI_OK) {
-        use_recorded_defaults(&arguments);
+        cli_use_recorded_defaults(arguments.answers, arguments.choices, arguments.scenario,
+                                  &arguments.overrides);
         status = cli_select_overridden(&arguments.scenario, 1, arguments.overrides.ptr, &selection);
     }
     if (status == CLI_OK && selection.count != 1) {
@@ -360,7 +347,7 @@ static int run(const struct cli *cli, int argc, char **argv) {
     }
     if (status == CLI_OK) {
         warn_about_origin(&arguments, selection.scenarios[0]);
-        cli_use_recorded_load(arguments.answers, selection.scenarios[0]);
+        cli_use_recorded_behaviour(arguments.answers, arguments.choices, selection.scenarios[0]);
         status = cli_announce_foreign(&selection, arguments.no_foreign_code);
     }
     if (status == CLI_OK) {

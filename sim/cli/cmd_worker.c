@@ -25,6 +25,7 @@
 #include "sim/sweep/divergence.h"
 #include "sim/sweep/native_worker.h"
 #include "sim/sweep/provenance.h"
+#include "sim/sweep/recording_header.h"
 #include "sim/sweep/run_dir.h"
 #include "sim/sweep/run_size.h"
 #include "sim/sweep/selection.h"
@@ -218,7 +219,7 @@ static bool load(struct worker *worker, const char *path) {
         sim_scenario_load_overridden(path, worker->overrides, &worker->scenario, &diagnostics) == 0;
     sim_diagnostics_done(&diagnostics);
     if (good) {
-        cli_use_recorded_load(worker->answers_path, worker->scenario);
+        cli_use_recorded_behaviour(worker->answers_path, worker->choices_path, worker->scenario);
         cli_native_prepare_worker(worker->scenario);
     }
     free(worker->choices_header);

@@ -97,7 +97,7 @@ struct sim_plugin_port_options {
     const struct sim_sink_hooks *hooks; /* NULL = operations are no events, and no fault hits */
     const struct sim_proxy_hooks *proxy_hooks; /* needed if an exporter has a proxy */
     bool holds_calls;                    /* some fault begins in the middle of a call */
-    bool has_faults_of_0_10;             /* which are milder; see stability.md */
+    bool closes_in_order;                /* sim_old_behaviour.orderly_close */
     bool checks_close;                   /* instance_checks.h */
     bool counts_work;                    /* sim/os/work.h */
     bool checks_growth;                  /* program_memory.h */

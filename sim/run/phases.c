@@ -503,11 +503,6 @@ static bool add_load(struct sim_cluster *c) {
     return await_compaction(c, compaction_due);
 }
 
-/* Up to 0.5.0, the load continued without a pause. Its recordings fit only such a run. */
-static bool replays_continuous_load(const struct sim_cluster *c) {
-    return c->run->folder != NULL && sim_plugin_tape_is_undated(c->run->folder->tape);
-}
-
 static bool pause_load(struct sim_cluster *c) {
     sim_workload_quiesce(c->workload, c->now);
     if (!finish_scenario(c)) {
@@ -529,7 +524,7 @@ static void await_last_snapshot(struct sim_cluster *c) {
 static void verify(struct sim_cluster *c) {
     enter(c, SIM_PHASE_VERIFY);
     bool is_brief = c->run->brief || c->scenario->verify == SIM_VERIFY_BRIEF;
-    if (is_brief || ((replays_continuous_load(c) || pause_load(c)) && add_load(c))) {
+    if (is_brief || ((c->scenario->old.continuous_load || pause_load(c)) && add_load(c))) {
         sim_workload_quiesce(c->workload, c->now);
         if (converge(c)) {
             await_last_snapshot(c);

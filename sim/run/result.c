@@ -1,7 +1,6 @@
 /* Fills the result of a run: counts, duplicates, retention, violations, and the verdict after the
  * scenario's expectations. */
 #include "sim/base/reasons.h"
-#include "sim/base/release.h"
 #include "sim/run/result.h"
 
 #include "reports/figures/figure_table.h"
@@ -738,8 +737,8 @@ static void fill_cluster(const struct sim_scenario *scenario, struct wg_result_c
     ret->version =
         sim_must_copy(cluster->has_version ? wg_zeebe_version_names[cluster->version] : "generic");
     ret->preset = sim_must_copy(cluster->preset == SIM_PRESET_SMALL ? "small" : "zeebe");
-    if (scenario->written_for != 0 && scenario->written_for < SIM_RELEASE_OF_DEFAULTS) {
-        ret->written_for = sim_must_copy(sim_release_name(scenario->written_for).text);
+    if (scenario->defaults_of[0] != '\0') {
+        ret->written_for = sim_must_copy(scenario->defaults_of);
     }
 }
 

@@ -1,7 +1,6 @@
 /* See segment_ends.h. */
 #include "sim/run/segment_ends.h"
 
-#include "sim/base/release.h"
 #include "sim/judges/gauges.h"
 #include "sim/run/cluster/cluster.h"
 #include "waggle/management.h"
@@ -38,7 +37,7 @@ static wg_time *choose_rooms(struct sim_cluster *c) {
 
 struct sim_segment_ends *sim_segment_ends_new(struct sim_cluster *c) {
     const struct sim_scenario *scenario = c->scenario;
-    if (scenario->written_for <= SIM_RELEASE_0_10) {
+    if (scenario->old.whole_segments) {
         return nullptr;
     }
     bool is_partly_used = scenario->has_any_phase && !sim_has_small_segments(&scenario->cluster);
@@ -148,8 +147,8 @@ static const char *why_compaction_is_off(const struct sim_cluster *c) {
     if (c->run->brief || scenario->verify == SIM_VERIFY_BRIEF) {
         return "no log was compacted, because `verify` is `brief`";
     }
-    if (scenario->written_for <= SIM_RELEASE_0_10) {
-        return "no log was compacted; with a `writtenFor` from 0.11.0 on, every run compacts";
+    if (scenario->old.whole_segments) {
+        return "no log was compacted in the recorded run";
     }
     return backups_never_release(&scenario->cluster.store)
                ? "the log waited for a continuous backup; set `cluster.backup.every`"

@@ -1,10 +1,9 @@
-/* See camunda_defaults.h. A source is a page of Camunda's documentation. When a value changes, the
- * row keeps the earlier one, so that stored scenarios keep their meaning. */
+/* See camunda_defaults.h. A source is a page of Camunda's documentation. When a value changes, add
+ * the earlier one to old_settings.c, so that stored scenarios keep their meaning. */
 #include "sim/scenario/camunda_defaults.h"
 
 #include "reports/phrase.h"
 #include "sim/base/fatal.h"
-#include "sim/base/release.h"
 #include "sim/base/text.h"
 #include "sim/scenario/loader.h"
 
@@ -32,10 +31,10 @@ const struct sim_camunda_default sim_camunda_defaults[] = {
     {"cluster", "snapshotPeriod", {"5m"}, DATA},
     {"cluster", "distributionInterval", {"15s"}, DATA},
     {"cluster", "electionTimeout", {"2500ms"}, RAFT},
-    {"cluster", "snapshotChunkSize", {"1GiB", V8_10 = "8MiB"}, RAFT, "1GiB"},
+    {"cluster", "snapshotChunkSize", {"1GiB", V8_10 = "8MiB"}, RAFT},
     {"cluster", "maxCommandsInBatch", {"100"}, PROCESSING},
     /* Earlier versions lack the setting, and always include them. */
-    {"cluster", "includeVariablesInJobCompletedEvent", {"false"}, PROCESSING, "true"},
+    {"cluster", "includeVariablesInJobCompletedEvent", {"false"}, PROCESSING},
     {"cluster", REQUEST "enabled", {"true"}, PROCESSING},
     {"cluster", REQUEST "algorithm", {"aimd"}, PROCESSING},
     {"cluster", REQUEST "useWindowed", {"true"}, PROCESSING},
@@ -44,7 +43,7 @@ const struct sim_camunda_default sim_camunda_defaults[] = {
     {"cluster", REQUEST "aimd.minLimit", {"1"}, PROCESSING},
     {"cluster", REQUEST "aimd.maxLimit", {"1000"}, PROCESSING},
     {"cluster", REQUEST "aimd.backoffRatio", {"90%"}, PROCESSING},
-    {"cluster", REQUEST "fixed.limit", {"20"}, PROCESSING, "1000"},
+    {"cluster", REQUEST "fixed.limit", {"20"}, PROCESSING},
     {"cluster", WRITE "enabled", {"false"}, PROCESSING},
     {"cluster", WRITE "limit", {"1000"},
      "Broker configuration of 8.7. Later pages have 0, which is no usable limit"},
@@ -53,7 +52,7 @@ const struct sim_camunda_default sim_camunda_defaults[] = {
     {"cluster", WRITE "throttling.acceptableBacklog", {"100000"}, PROCESSING},
     {"cluster", WRITE "throttling.minimumLimit", {"100"}, PROCESSING},
     {"cluster", WRITE "throttling.resolution", {"15s", V8_9 = "100s"},
-     PROCESSING ". The guide to flow control still has 15s", "15s"},
+     PROCESSING ". The guide to flow control still has 15s"},
 
     {"elasticsearch", "includeEnabledRecords", {"true", V8_8 = "false"}, RECORDS},
     {"elasticsearch", "index.optimizeModeEnabled", {"false", V8_10 = "true"}, RECORDS},
@@ -69,13 +68,13 @@ const struct sim_camunda_default sim_camunda_defaults[] = {
 
     {"camunda", "createSchema", {"true"}, ENTITIES},
     {"camunda", "index.numberOfShards", {"1"}, ENTITIES},
-    {"camunda", "index.numberOfReplicas", {"0", V8_9 = "1"}, ENTITIES, "0"},
+    {"camunda", "index.numberOfReplicas", {"0", V8_9 = "1"}, ENTITIES},
     {"camunda", "index.variableSizeThreshold", {"8191"}, ENTITIES},
     {"camunda", "bulk.size", {"1000"}, ENTITIES},
-    {"camunda", "bulk.delay", {"1s", V8_8 = "5s", V8_9 = "1s"}, ENTITIES, "1s"},
+    {"camunda", "bulk.delay", {"1s", V8_8 = "5s", V8_9 = "1s"}, ENTITIES},
     {"camunda", "history.rolloverInterval", {"1d"}, ENTITIES},
     {"camunda", "history.rolloverBatchSize", {"100", V8_9 = "500"},
-     ENTITIES ". The Helm chart sets 100", "100"},
+     ENTITIES ". The Helm chart sets 100"},
     {"camunda", "history.waitPeriodBeforeArchiving", {"1h"}, ENTITIES},
     {"camunda", "history.delayBetweenRuns", {"2000"}, ENTITIES},
     {"camunda", "history.maxDelayBetweenRuns", {"60000"}, ENTITIES},
@@ -97,11 +96,7 @@ const struct sim_camunda_default sim_camunda_defaults[] = {
 /* clang-format on */
 const uint32_t sim_camunda_default_count = SIM_COUNT_OF(sim_camunda_defaults);
 
-const char *sim_camunda_default_value(const struct sim_camunda_default *row, uint32_t version,
-                                      uint32_t release) {
-    if (release < SIM_RELEASE_OF_DEFAULTS && row->until_0_10 != nullptr) {
-        return row->until_0_10;
-    }
+const char *sim_camunda_default_value(const struct sim_camunda_default *row, uint32_t version) {
     while (row->values[version] == nullptr) {
         version--;
     }
@@ -120,14 +115,14 @@ static const struct sim_field *cluster_field(const char *key) {
     return field;
 }
 
-void sim_set_camunda_defaults(struct sim_cluster_options *cluster, uint32_t release) {
+void sim_set_camunda_defaults(struct sim_cluster_options *cluster) {
     struct sim_loader loader = {.diagnostics = sim_must_zeros(sizeof *loader.diagnostics)};
     for (uint32_t i = 0; i < sim_camunda_default_count; i++) {
         const struct sim_camunda_default *row = &sim_camunda_defaults[i];
         if (strcmp(row->owner, "cluster") == 0) {
             const struct sim_field *field = cluster_field(row->key);
             struct wg_phrase value =
-                wg_phrase("%s", sim_camunda_default_value(row, cluster->version, release));
+                wg_phrase("%s", sim_camunda_default_value(row, cluster->version));
             struct sim_yaml_node node = {.kind = SIM_YAML_SCALAR,
                                          .plain = true,
                                          .text = value.text,
@@ -142,7 +137,7 @@ void sim_set_camunda_defaults(struct sim_cluster_options *cluster, uint32_t rele
 }
 
 /* An exporter rejects a section that is no mapping, so that gets nothing. */
-static void add_missing(json_t *args, const char *key, const char *value) {
+void sim_add_missing_arg(json_t *args, const char *key, const char *value) {
     for (text_view rest = text_of(key); json_is_object(args);) {
         text_view part = text_cut(&rest, '.');
         if (json_object_getn(args, part.ptr, part.len) == nullptr) {
@@ -155,12 +150,12 @@ static void add_missing(json_t *args, const char *key, const char *value) {
     }
 }
 
-void sim_add_camunda_defaults(const char *type, uint32_t version, uint32_t release, json_t *args) {
+void sim_add_camunda_defaults(const char *type, uint32_t version, json_t *args) {
     for (uint32_t i = 0; i < sim_camunda_default_count; i++) {
         const struct sim_camunda_default *row = &sim_camunda_defaults[i];
-        const char *value = sim_camunda_default_value(row, version, release);
+        const char *value = sim_camunda_default_value(row, version);
         if (strcmp(row->owner, type) == 0 && strcmp(value, row->values[0]) != 0) {
-            add_missing(args, row->key, value);
+            sim_add_missing_arg(args, row->key, value);
         }
     }
 }

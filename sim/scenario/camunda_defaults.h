@@ -14,19 +14,17 @@ struct sim_camunda_default {
      * first value by itself. */
     const char *values[WG_ZEEBE_VERSION_COUNT];
     const char *source;
-    const char *until_0_10; /* if Waggle then had another value, for all versions */
 };
 
 extern const struct sim_camunda_default sim_camunda_defaults[];
 extern const uint32_t sim_camunda_default_count;
 
-/* `release` is that of Waggle for which the scenario was written (sim/base/release.h). */
-const char *sim_camunda_default_value(const struct sim_camunda_default *row, uint32_t version,
-                                      uint32_t release);
+const char *sim_camunda_default_value(const struct sim_camunda_default *row, uint32_t version);
 /* Sets those of `cluster->version`. */
-void sim_set_camunda_defaults(struct sim_cluster_options *cluster, uint32_t release);
+void sim_set_camunda_defaults(struct sim_cluster_options *cluster);
 /* Adds the missing args for which an exporter of that type would not have the version's value. */
-void sim_add_camunda_defaults(const char *type, uint32_t version, uint32_t release,
-                              struct json_t *args);
+void sim_add_camunda_defaults(const char *type, uint32_t version, struct json_t *args);
+/* `key` may have dots. `value` is JSON, or else a string. */
+void sim_add_missing_arg(struct json_t *args, const char *key, const char *value);
 
 #endif

@@ -1,8 +1,6 @@
 /* See defaults.h. */
 #include "sim/scenario/defaults.h"
 
-#include "sim/scenario/migration.h"
-
 #include <string.h>
 
 #define SEEDS 3
@@ -13,8 +11,7 @@ static const char *text_at(const struct sim_yaml_node *mapping, const char *key)
     return value != NULL && value->text != NULL ? value->text : "";
 }
 
-/* By default the newest, unless the scenario's quirks or its first upgrade need an older one. */
-static uint32_t first_version(const struct sim_yaml_node *root) {
+uint32_t sim_first_version_of(const struct sim_yaml_node *root) {
     const struct sim_yaml_node *cluster = sim_key_in(root, "cluster");
     for (uint32_t version = 0; version < WG_ZEEBE_VERSION_COUNT; version++) {
         if (strcmp(text_at(cluster, "version"), wg_zeebe_version_names[version]) == 0) {
@@ -42,10 +39,9 @@ void sim_set_defaults(struct sim_loader *loader) {
     scenario->has_any_phase = true;
     scenario->seeds_ci = 50;
     scenario->seeds_nightly = 5000;
-    scenario->written_for = sim_release_of(loader->root);
     bool is_small = strcmp(text_at(sim_key_in(loader->root, "cluster"), "preset"), "small") == 0;
     sim_cluster_defaults(&scenario->cluster, is_small ? SIM_PRESET_SMALL : SIM_PRESET_ZEEBE,
-                         first_version(loader->root), scenario->written_for);
+                         sim_first_version_of(loader->root));
 }
 
 static bool has_limits(const struct sim_scenario *scenario) {

@@ -2,7 +2,7 @@
  * scenario can never reach a real system. */
 #include "sim/scenario/deployment_scenario.h"
 
-#include "sim/base/release.h"
+#include "sim/base/version.h"
 #include "sim/base/memory.h"
 #include "sim/os/files.h"
 #include "sim/scenario/broker_exporters.h"
@@ -459,7 +459,7 @@ static char *write_scenario(struct sim_deployment *deployment,
     fprintf(out,
             "apiVersion: " SIM_SCENARIO_API "\nwrittenFor: %s\nname: \"%s\"\n\n"
             "cluster:\n  preset: zeebe\n  costs: production\n  version: \"%s\"\n",
-            sim_release_name(sim_release()).text, wishes->name, wg_zeebe_version_names[version]);
+            CLI_VERSION, wishes->name, wg_zeebe_version_names[version]);
     put_mapping(cluster, 2, false, out);
     put_workload(deployment, wishes, out);
     put_exporters(deployment, exporters, ids, wishes->process, out);

@@ -4,12 +4,10 @@
 #include "sim/scenario/inert_settings.h"
 
 #include "reports/phrase.h"
-#include "sim/base/release.h"
 #include "sim/base/text.h"
 #include "sim/os/files.h"
 #include "sim/world/spec/upgrades.h"
 
-#include <stdlib.h>
 #include <string.h>
 
 #define FLOW "cluster.flowControl"
@@ -20,17 +18,6 @@ struct dependence {
     const char *toggle, *value;
     bool is_on;
 };
-
-/* `path` may be empty, and has a number for an entry of a list. NULL if there is no such node. */
-static const struct sim_yaml_node *node_at(const struct sim_yaml_node *node, const char *path) {
-    for (text_view rest = text_of(path); node != NULL && rest.len > 0;) {
-        text_view key = text_cut(&rest, '.');
-        struct wg_phrase name = wg_phrase("%.*s", TEXT_ARG(key));
-        node = node->kind == SIM_YAML_SEQUENCE ? node->items[strtoul(name.text, NULL, 10)]
-                                               : sim_find_key(node, name.text);
-    }
-    return node;
-}
 
 /* Also if a key below it is. */
 static bool is_overridden(const struct sim_scenario *scenario, struct wg_phrase key) {
@@ -61,15 +48,14 @@ static void report(struct sim_loader *loader, const struct sim_yaml_node *value,
 
 static void check(struct sim_loader *loader, const struct sim_yaml_node *root,
                   struct dependence rule) {
-    const struct sim_yaml_node *mapping = rule.is_on ? NULL : node_at(root, rule.path);
+    const struct sim_yaml_node *mapping = rule.is_on ? NULL : sim_node_at(root, rule.path);
     if (mapping == NULL ||
         is_overridden(loader->scenario, wg_phrase("%s.%s", rule.path, rule.toggle))) {
         return;
     }
-    /* Shrinking drops the switches that are off, and so did the swarm of earlier releases. */
-    bool is_meant = sim_find_key(mapping, rule.toggle) != NULL ||
-                    loader->scenario->minimal_load != 0 ||
-                    loader->scenario->written_for < SIM_RELEASE_OF_DEFAULTS;
+    /* Shrinking drops the switches that are off. */
+    bool is_meant =
+        sim_find_key(mapping, rule.toggle) != NULL || loader->scenario->minimal_load != 0;
     for (text_view rest = text_of(rule.keys); rest.len > 0;) {
         text_view word = text_cut(&rest, ' ');
         struct wg_phrase key = wg_phrase("%.*s", TEXT_ARG(word));
@@ -121,7 +107,7 @@ static void check_workload(struct sim_loader *loader, const struct sim_yaml_node
 static void check_job_variables(struct sim_loader *loader, const struct sim_yaml_node *root) {
     const struct sim_scenario *scenario = loader->scenario;
     struct wg_phrase path = wg_phrase("cluster.includeVariablesInJobCompletedEvent");
-    const struct sim_yaml_node *value = node_at(root, path.text);
+    const struct sim_yaml_node *value = sim_node_at(root, path.text);
     uint32_t last = sim_version_after(scenario, sim_upgrade_count(scenario));
     if (value != NULL && scenario->cluster.job_completed_variables == 0 &&
         !wg_zeebe_traits[last].job_completed_omits_variables) {

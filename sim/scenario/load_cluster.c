@@ -1,6 +1,5 @@
 /* The parts of a scenario that describe what runs: cluster, exporters (load_workload.c: workload).
  */
-#include "sim/base/release.h"
 #include "sim/base/memory.h"
 #include "sim/base/share.h"
 #include "sim/scenario/camunda_defaults.h"
@@ -39,13 +38,14 @@ static uint64_t watermark(const struct sim_cluster_options *cluster, uint64_t up
     return cluster->scales_free_space && scaled < upstream ? scaled : upstream;
 }
 
-/* Zeebe's 2 GiB and 1 GiB. A scale model keeps an eighth and a sixteenth of a small disk, as every
- * cluster did in earlier releases. */
-static void scale_watermarks(struct sim_cluster_options *cluster, uint32_t release) {
-    cluster->scales_free_space = cluster->preset == SIM_PRESET_SMALL ||
-                                 release < SIM_RELEASE_OF_DEFAULTS ||
-                                 (cluster->segment_bytes < ZEEBE_SEGMENT &&
-                                  cluster->disk_bytes <= 2 * GIB);
+static bool is_scale_model(const struct sim_cluster_options *cluster) {
+    return cluster->preset == SIM_PRESET_SMALL ||
+           (cluster->segment_bytes < ZEEBE_SEGMENT && cluster->disk_bytes <= 2 * GIB);
+}
+
+/* Zeebe's 2 GiB and 1 GiB. A scale model keeps an eighth and a sixteenth of a small disk. */
+static void scale_watermarks(struct sim_cluster_options *cluster, bool is_scaled) {
+    cluster->scales_free_space = is_scaled;
     cluster->min_free_processing = watermark(cluster, 2 * GIB, 8);
     cluster->min_free_replication = watermark(cluster, GIB, 16);
     if (cluster->free_share_processing != 0) {
@@ -68,7 +68,7 @@ static void apply_small_preset(struct sim_cluster_options *cluster) {
 }
 
 void sim_cluster_defaults(struct sim_cluster_options *cluster, enum sim_preset preset,
-                          uint32_t version, uint32_t release) {
+                          uint32_t version) {
     struct wg_node_options node;
     wg_node_options_init(&node);
     *cluster = (struct sim_cluster_options){
@@ -91,11 +91,11 @@ void sim_cluster_defaults(struct sim_cluster_options *cluster, enum sim_preset p
                   .bytes_per_second = 100 * MIB,
                   .answers = UINT32_MAX},
     };
-    sim_set_camunda_defaults(cluster, release);
+    sim_set_camunda_defaults(cluster);
     if (preset == SIM_PRESET_SMALL) {
         apply_small_preset(cluster);
     }
-    scale_watermarks(cluster, release);
+    scale_watermarks(cluster, is_scale_model(cluster));
 }
 
 /* --- cluster ---------------------------------------------------------------------------------- */
@@ -203,9 +203,7 @@ static void read_costs(struct sim_loader *loader, const struct sim_yaml_node *no
                        const struct sim_field *field, void *target) {
     uint32_t choice = 0;
     struct sim_field word = {.key = field->key, .words = field->words};
-    if (node->text == NULL || strcmp(node->text, SIM_EARLIER_NAME_OF_FAST_COSTS) != 0) {
-        sim_read_word(loader, node, &word, &choice);
-    }
+    sim_read_word(loader, node, &word, &choice);
     ((struct sim_cluster_options *)target)->zero_costs = choice == 1;
     ((struct sim_cluster_options *)target)->production_costs = choice == 2;
 }
@@ -547,10 +545,10 @@ void sim_read_cluster(struct sim_loader *loader, const struct sim_yaml_node *nod
     }
     uint64_t processing = cluster->min_free_processing;
     uint64_t replication = cluster->min_free_replication;
-    scale_watermarks(cluster, SIM_RELEASE_0_10); /* as for a scale model, which it may become */
+    scale_watermarks(cluster, true); /* as for a scale model, which it may become */
     keep_given_watermarks(cluster, processing, replication);
     fit_segments(loader, node, cluster);
-    scale_watermarks(cluster, loader->scenario->written_for);
+    scale_watermarks(cluster, is_scale_model(cluster));
     keep_given_watermarks(cluster, processing, replication);
 }
 

@@ -1,6 +1,9 @@
 /* Tables of fields over YAML nodes: places, unknown keys, missing keys, lists. */
 #include "sim/scenario/loader.h"
 
+#include "reports/phrase.h"
+#include "sim/base/text.h"
+#include "sim/base/units.h"
 #include "sim/base/memory.h"
 #include "sim/scenario/origin.h"
 #include "sim/scenario/scenario_load.h"
@@ -89,6 +92,18 @@ bool sim_need_kind(struct sim_loader *loader, const struct sim_yaml_node *node,
 
 const struct sim_yaml_node *sim_key_in(const struct sim_yaml_node *node, const char *key) {
     return node != NULL && node->kind == SIM_YAML_MAPPING ? sim_find_key(node, key) : NULL;
+}
+
+const struct sim_yaml_node *sim_node_at(const struct sim_yaml_node *node, const char *path) {
+    for (text_view rest = text_of(path); node != NULL && rest.len > 0;) {
+        text_view key = text_cut(&rest, '.');
+        struct wg_phrase name = wg_phrase("%.*s", TEXT_ARG(key));
+        uint64_t index = 0;
+        bool is_entry = node->kind == SIM_YAML_SEQUENCE &&
+                        cli_parse_u64(name.text, UINT32_MAX, &index) && index < node->item_count;
+        node = is_entry ? node->items[index] : sim_key_in(node, name.text);
+    }
+    return node;
 }
 
 const struct sim_yaml_node *sim_find_key(const struct sim_yaml_node *mapping, const char *key) {

@@ -102,6 +102,8 @@ bool sim_need_kind(struct sim_loader *loader, const struct sim_yaml_node *node,
 const struct sim_yaml_node *sim_find_key(const struct sim_yaml_node *mapping, const char *key);
 /* The same for any node, or NULL. */
 const struct sim_yaml_node *sim_key_in(const struct sim_yaml_node *node, const char *key);
+/* `path` has dots, and a number for an entry of a list; it may be empty. NULL if it is missing. */
+const struct sim_yaml_node *sim_node_at(const struct sim_yaml_node *node, const char *path);
 /* As the comment on top says. false when the node is no mapping. */
 bool sim_load_fields(struct sim_loader *loader, const struct sim_yaml_node *node,
                      const struct sim_field *fields, size_t count, void *target);
@@ -191,12 +193,11 @@ extern const struct sim_words sim_blame_words;
 /* What `steps:` can ask for, in the order of its numbers. */
 extern const struct sim_words sim_step_words;
 
-/* What `cluster` is without further keys. `release` is that of sim_scenario.written_for. */
+/* What `cluster` is without further keys. */
 void sim_cluster_defaults(struct sim_cluster_options *cluster, enum sim_preset preset,
-                          uint32_t version, uint32_t release);
+                          uint32_t version);
 /* As `cluster.version` is written. */
 const char *sim_version_word(const struct sim_cluster_options *cluster);
-#define SIM_EARLIER_NAME_OF_FAST_COSTS "default"
 /* Rules that join several parts; nodes only serve to name places. */
 void sim_check_scenario(struct sim_loader *loader, const struct sim_yaml_node *root);
 /* Replaces the text of a scalar with a copy of `text`. */

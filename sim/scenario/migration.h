@@ -1,5 +1,6 @@
 /* A scenario has the defaults of the release that its key `writtenFor` names, and without that key
- * those of this release. See "Stored scenarios" in docs/reference/stability.md. */
+ * those of this release (old_settings.h). See "Stored scenarios" in
+ * docs/reference/stability.md. */
 #ifndef SIM_SCENARIO_MIGRATION_H
 #define SIM_SCENARIO_MIGRATION_H
 
@@ -13,8 +14,9 @@
 void sim_add_proven_release(struct sim_yaml_tree *tree, struct sim_diagnostics *file);
 /* The release whose defaults that document has (sim/base/release.h). */
 uint32_t sim_release_of(const struct sim_yaml_node *root);
-/* States the settings that a document of 0.9 or earlier leaves out. false after an error. */
-bool sim_migrate(struct sim_yaml_tree *tree, struct sim_diagnostics *file);
+/* As the option `--set`, but the key counts as a part of the file, which an option may change. */
+bool sim_add_to_file(const char *assignment, struct sim_yaml_tree *tree,
+                     struct sim_diagnostics *file);
 /* false, after an error with both readings, if an earlier release may have written the document. */
 bool sim_check_release_is_known(const struct sim_yaml_node *root, struct sim_diagnostics *file);
 SIM_READER(sim_read_written_for);

@@ -2,7 +2,6 @@
 #include "sim/scenario/periods.h"
 
 #include "reports/moment.h"
-#include "sim/base/release.h"
 #include "sim/base/units.h"
 #include "sim/world/spec/load_end.h"
 
@@ -54,9 +53,7 @@ wg_time sim_period_of(const char *key, const char *value) {
     return longer(sim_quantity_value(&sim_durations, value), UNKNOWN_PERIOD);
 }
 
-bool sim_period_has_any_phase(const char *key, uint32_t release) {
-    return release >= SIM_RELEASE_OF_DEFAULTS && fnmatch("*.bulk.delay", key, 0) == 0;
-}
+bool sim_period_has_any_phase(const char *key) { return fnmatch("*.bulk.delay", key, 0) == 0; }
 
 struct search {
     wg_time most; /* longer periods do not matter */

@@ -13,8 +13,8 @@ wg_time sim_burst_period(const struct sim_scenario *scenario);
 
 /* The period that this value sets for an exporter or a service: 0 for none, 1 if it is unknown. */
 wg_time sim_period_of(const char *key, const char *value);
-/* Whether `anyMoment: timers` chooses the phase of that key's period in a file of that release. */
-bool sim_period_has_any_phase(const char *key, uint32_t release);
+/* Whether `anyMoment: timers` chooses the phase of that key's period. */
+bool sim_period_has_any_phase(const char *key);
 /* For a headline, if the entry moves by less than the period; otherwise empty. */
 struct wg_phrase sim_moment_caveat(struct sim_timed_entry entry, wg_time any_moment,
                                    wg_time period);

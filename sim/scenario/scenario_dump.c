@@ -5,7 +5,7 @@
 
 #include "reports/figures/figure_table.h"
 #include "sim/base/memory.h"
-#include "sim/base/release.h"
+#include "sim/base/version.h"
 #include "sim/run/faults/delay_points.h"
 #include "sim/run/faults/fault.h"
 #include "sim/scenario/bpmn_loading.h"
@@ -153,7 +153,7 @@ static void put_cluster(struct sim_copy *copy, FILE *out) {
                                 .special = cluster_key};
     struct sim_cluster_options defaults;
     sim_cluster_defaults(&defaults, is_small ? SIM_PRESET_SMALL : SIM_PRESET_ZEEBE,
-                         copy->scenario->cluster.version, copy->scenario->written_for);
+                         copy->scenario->cluster.version);
     fputs("cluster:", out);
     sim_write_fields(&writer, &sim_cluster_keys, &copy->scenario->cluster, &defaults);
     fputc('\n', out);
@@ -670,8 +670,7 @@ void sim_scenario_dump(const struct sim_scenario *scenario, FILE *out) {
 
 void sim_scenario_dump_into(const struct sim_scenario *scenario, const char *folder, FILE *out) {
     struct sim_copy copy = {.scenario = scenario, .folder = folder};
-    fprintf(out, "apiVersion: %s\n" SIM_WRITTEN_FOR ": %s\nname: ", SIM_SCENARIO_API,
-            sim_release_name(scenario->written_for).text);
+    fputs("apiVersion: " SIM_SCENARIO_API "\n" SIM_WRITTEN_FOR ": " CLI_VERSION "\nname: ", out);
     sim_yaml_write_text(scenario->name, out);
     fputc('\n', out);
     if (scenario->description != NULL) {

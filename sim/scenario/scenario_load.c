@@ -21,6 +21,7 @@
 #include "sim/scenario/load_sequences.h"
 #include "sim/scenario/loader.h"
 #include "sim/scenario/migration.h"
+#include "sim/scenario/old_settings.h"
 #include "sim/scenario/origin.h"
 #include "sim/scenario/overlay.h"
 #include "sim/scenario/overrides.h"
@@ -102,8 +103,9 @@ static const struct sim_field top_fields[] = {
     {"apiVersion", read_version, 0, 0, 0, true, NULL, "The version of this format.", NULL, NULL,
      SIM_SHAPE_VERSION},
     {SIM_WRITTEN_FOR, sim_read_written_for, 0, 0, 0, false, NULL,
-     "The release of Waggle whose defaults apply, such as `0.11.0`. Waggle records it in each "
-     "scenario that it writes (docs/reference/stability.md).",
+     "The release of Waggle whose default settings apply, such as `0.11.0`; faults and checks are "
+     "always today's. Waggle records it in each scenario that it writes "
+     "(docs/reference/stability.md).",
      "the running release", NULL, SIM_SHAPE_TEXT},
     {"name", sim_read_name, SCENARIO(name), 0, 0, true, NULL,
      "The scenario's name; seeds and folder names are derived from it.", NULL, NULL, 0},
@@ -317,11 +319,11 @@ static int parse_source(const char *path, const uint32_t *args_version, struct s
     scenario->path = sim_must_copy(path);
     struct sim_loader loader = {
         .diagnostics = diagnostics, .scenario = scenario, .args_version = args_version};
-    if (sim_yaml_parse_extended(diagnostics, &tree) && sim_migrate(&tree, diagnostics) &&
+    if (sim_yaml_parse_extended(diagnostics, &tree) && sim_migrate(&tree, diagnostics, false) &&
         sim_overlay_apply(overlay, &tree, diagnostics) &&
         sim_overrides_apply(overlay->overrides, &tree, diagnostics) &&
         sim_check_release_is_known(tree.root, diagnostics) &&
-        sim_migrate(&tree, diagnostics)) { /* again, because an override may name the release */
+        sim_migrate(&tree, diagnostics, true)) {
         scenario->base_files = sim_base_files(diagnostics);
         scenario->overrides = overlay->overrides == NULL ? NULL : sim_must_copy(overlay->overrides);
         sim_omit_keys(overlay->omission, &tree);

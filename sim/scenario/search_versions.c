@@ -3,6 +3,7 @@
 
 #include "sim/base/memory.h"
 #include "sim/scenario/camunda_defaults.h"
+#include "sim/scenario/old_settings.h"
 #include "sim/scenario/exporter_table.h"
 #include "sim/world/spec/upgrades.h"
 #include "sim/zeebe/spring/spring_names.h"
@@ -229,8 +230,8 @@ static void adapt(struct sim_loader *loader, const struct sim_yaml_node *node,
     size_t length = sim_path_push_key(loader, "args");
     adapt_section(&walk, node, sim_exporter_type(exporter->type)->args, args);
     sim_path_pop(loader, length);
-    sim_add_camunda_defaults(exporter->type, sim_first_version(loader),
-                             loader->scenario->written_for, args);
+    sim_migrate_args(loader->root, exporter->type, args);
+    sim_add_camunda_defaults(exporter->type, sim_first_version(loader), args);
     if (!json_equal(before, args)) {
         free(exporter->args_json);
         exporter->args_json = sim_must(json_dumps(args, JSON_COMPACT));

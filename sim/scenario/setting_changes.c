@@ -7,7 +7,7 @@
 #include "sim/base/text.h"
 #include "sim/base/units.h"
 #include "sim/scenario/extends.h"
-#include "sim/scenario/migration.h"
+#include "sim/scenario/old_settings.h"
 #include "sim/scenario/origin.h"
 #include "sim/scenario/periods.h"
 #include "sim/scenario/scenario_load.h"
@@ -133,7 +133,7 @@ static void compare(const struct walk *walk, const struct path *path, const node
 static bool parse(const char *path, struct sim_yaml_tree *tree) {
     struct sim_diagnostics file = {0};
     bool good = sim_scenario_read(path, &file) == 0 && sim_yaml_parse_extended(&file, tree) &&
-                sim_migrate(tree, &file);
+                sim_migrate(tree, &file, true);
     sim_diagnostics_done(&file);
     return good && tree->root->kind == SIM_YAML_MAPPING;
 }
@@ -171,7 +171,7 @@ static void add_caveats(json_t *changes, const char *side, const node *root) {
     size_t i;
     json_array_foreach(changes, i, change) {
         const char *key = wg_text_field(change, "key");
-        if (has_any_phase && sim_period_has_any_phase(key, sim_release_of(root))) {
+        if (has_any_phase && sim_period_has_any_phase(key)) {
             continue;
         }
         wg_time period = sim_period_of(key, wg_text_field(change, side));

@@ -89,8 +89,7 @@ void cli_add_moment_caveats(const struct cli_selection *selection) {
     json_array_foreach(keys, i, entry) {
         struct wg_phrase key = sim_scenario_key_for(wg_text_field(entry, "key"), NULL);
         const struct sim_scenario *first = selection->scenarios[0];
-        if (first->has_any_phase && !least.follows_event &&
-            sim_period_has_any_phase(key.text, first->written_for)) {
+        if (first->has_any_phase && !least.follows_event && sim_period_has_any_phase(key.text)) {
             continue;
         }
         wg_time period = longest_value(plan, i, key.text);

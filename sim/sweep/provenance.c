@@ -3,9 +3,9 @@
 
 #include "sim/base/release.h"
 #include "sim/base/version.h"
-#include "sim/exporter_host/isolation/plugin_tape.h"
 #include "sim/os/files.h"
 #include "sim/sweep/fingerprint.h"
+#include "sim/sweep/recording_header.h"
 #include "sim/sweep/run_dir.h"
 #include "sim/sweep/sweep_plan.h"
 
@@ -75,31 +75,6 @@ bool cli_warn_about_run_dir(const char *path) {
     return warned;
 }
 
-#define CHOICES_FORMAT " format 3 release "
-
-/* Earlier formats stand for their releases. */
-static uint32_t release_of_choices(const char *path) {
-    size_t len = 0;
-    char *head = sim_read_text_head(path, 512, &len);
-    if (head == NULL) {
-        return 0;
-    }
-    char *named = strstr(head, CHOICES_FORMAT);
-    uint32_t release = strstr(head, " format 2") != NULL ? SIM_RELEASE_0_10 : SIM_RELEASE_0_9;
-    if (named != NULL) {
-        named[strcspn(named, "\r\n")] = '\0';
-        release = sim_release_parse(named + strlen(CHOICES_FORMAT));
-    }
-    free(head);
-    return release;
-}
-
-uint32_t cli_release_of_recording(const char *answers_path, const char *choices_path) {
-    return answers_path != NULL   ? sim_plugin_tape_release(answers_path)
-           : choices_path != NULL ? release_of_choices(choices_path)
-                                  : 0;
-}
-
 /* A replay may be given the scenario as it was written, or the copy in the run directory. */
 char *cli_choices_header(const struct sim_scenario *scenario, const char *run_dir) {
     char copy[PATH_MAX];
@@ -107,11 +82,11 @@ char *cli_choices_header(const struct sim_scenario *scenario, const char *run_di
         cli_run_dir_scenario(run_dir, scenario->name, copy, sizeof copy);
     }
     return cli_text("# waggle %s build %016" PRIx64 "\n"
-                    "# scenario %s file %016" PRIx64 " copy %016" PRIx64 CHOICES_FORMAT "%s\n",
+                    "# scenario %s file %016" PRIx64 " copy %016" PRIx64 CLI_CHOICES_FORMAT "%s\n",
                     CLI_VERSION, cli_fingerprint_build(), scenario->name,
                     cli_fingerprint_file(scenario->path),
                     cli_fingerprint_file(run_dir != NULL ? copy : scenario->path),
-                    sim_release_name(scenario->written_for).text);
+                    sim_simulator_name().text);
 }
 
 void cli_warn_about_choices(const char *path, const struct sim_scenario *scenario) {
@@ -140,27 +115,6 @@ void cli_warn_about_choices(const char *path, const struct sim_scenario *scenari
         fprintf(stderr, "waggle: warning: the scenario %s has changed since %s was recorded\n",
                 scenario->path, path);
     }
-}
-
-/* The copy of a scenario names `sparse` and `light` even where they are the default. */
-void cli_use_recorded_load(const char *answers_path, struct sim_scenario *scenario) {
-    bool is_light = scenario->verify == SIM_VERIFY_LIGHT;
-    if (answers_path == NULL || (!is_light && scenario->verify != SIM_VERIFY_SPARSE)) {
-        return;
-    }
-    const char *slash = strrchr(answers_path, '/');
-    int folder_len = slash == NULL ? 0 : (int)(slash - answers_path) + 1;
-    char *run_dir = cli_text("%.*s../../..", folder_len, answers_path), copy[PATH_MAX];
-    cli_run_dir_scenario(run_dir, scenario->name, copy, sizeof copy);
-    size_t len = 0;
-    char *text = cli_file_bytes(copy, &len);
-    static const char sparse[] = "\nverify: sparse", light[] = "\nverify: light";
-    if (text != NULL && memmem(text, len, light, strlen(light)) == NULL) {
-        bool was_sparse = memmem(text, len, sparse, strlen(sparse)) != NULL;
-        scenario->verify = was_sparse ? SIM_VERIFY_SPARSE : SIM_VERIFY_FULL;
-    }
-    free(text);
-    free(run_dir);
 }
 
 static bool differs(const json_t *a, const json_t *b, const char *key) {

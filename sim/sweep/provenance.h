@@ -14,16 +14,10 @@ void cli_warn_about_choices(const char *path, const struct sim_scenario *scenari
 /* Warns on stderr if `path` is, or lies in, a run directory of another version or build. True if
  * it did. */
 bool cli_warn_about_run_dir(const char *path);
-/* Recorded responses fit only the load that they were recorded with. Run directories that were
- * written before `verify: sparse` or `light` became a default had another one; this restores it. */
-void cli_use_recorded_load(const char *answers_path, struct sim_scenario *scenario);
 /* The plan of --vary (reports/compare/variation.h) as a new reference, or NULL. */
 struct json_t *cli_variation_of(const char *run_dir);
 /* One line for each difference in build, scenario text or exporter code between two results that
  * lie in run directories. */
 void cli_print_provenance_changes(const char *before, const char *after, FILE *out);
-/* The release whose defaults the recorded run had at most (sim/base/release.h); 0 if that is not
- * known. Either path may be NULL. */
-uint32_t cli_release_of_recording(const char *answers_path, const char *choices_path);
 
 #endif

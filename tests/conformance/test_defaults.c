@@ -3,7 +3,6 @@
 #include "tests/conformance/conf.h"
 #include "tests/unit/partition/harness.h"
 
-#include "sim/base/release.h"
 #include "sim/scenario/loader.h"
 
 #define ALIKE(test) {#test, test, NULL, NULL, &conf_documented}
@@ -41,7 +40,7 @@ static void conf_F06_requests_time_out_as_elections_do(void **state) {
 static void conf_F07_snapshots_time_out_after_2500_ms_in_chunks_of_a_gib(void **state) {
     (void)state;
     struct sim_cluster_options cluster;
-    sim_cluster_defaults(&cluster, SIM_PRESET_ZEEBE, WG_ZEEBE_8_6, sim_release());
+    sim_cluster_defaults(&cluster, SIM_PRESET_ZEEBE, WG_ZEEBE_8_6);
     assert_int_equal(defaults().snapshot_request_timeout, 2500 * WG_MS);
     assert_int_equal(defaults().snapshot_chunk_bytes, GIB);
     assert_int_equal(cluster.snapshot_chunk_bytes, GIB);
@@ -60,7 +59,7 @@ static void conf_F10_a_snapshot_is_sent_to_who_is_100_entries_behind(void **stat
 static void conf_F11_segments_have_128_mib(void **state) {
     (void)state;
     struct sim_cluster_options cluster;
-    sim_cluster_defaults(&cluster, SIM_PRESET_ZEEBE, WG_ZEEBE_8_6, sim_release());
+    sim_cluster_defaults(&cluster, SIM_PRESET_ZEEBE, WG_ZEEBE_8_6);
     assert_int_equal(defaults().segment_bytes, 128 * MIB);
     assert_int_equal(cluster.segment_bytes, 128 * MIB);
 }

@@ -45,6 +45,12 @@ ENGINE_BANNED = BANNED + ["malloc", "calloc", "realloc", "free", "fopen", "open"
                           "snprintf", "abort", "exit"]
 DLOPEN_HOME = ("exporters/loader/", "sim/os/", "sim/sinks/database/library.c",
                "sim/base/scratch.c")  # the checkers use the last
+# Releases end at the loader, and at the header of a recording (sim/world/spec/old_behaviour.h).
+RELEASES = re.compile(r"\b(?:SIM_RELEASE|sim_release_)\w*|\bdefaults_of\b|\bold\.\w+ *[&|]?=(?!=)")
+RELEASES_HOME = ("sim/base/release.", "sim/scenario/migration.", "sim/scenario/old_settings.",
+                 "sim/scenario/release_evidence.", "sim/sweep/recording_header.",
+                 "sim/exporter_host/isolation/plugin_tape.c")
+RELEASE_LABEL_USERS = ("sim/world/spec/scenario.h", "sim/run/result.c")  # it only gets printed
 MAX_LINE = 100
 MAX_FUNCTION = 70
 
@@ -77,6 +83,13 @@ def check_bans(path, code, out):
             out.append(f"{path}:{number}: banned call {m.group(1)}()")
     if "dlopen" in code and not path.startswith(DLOPEN_HOME):
         out.append(f"{path}: dlopen belongs to {DLOPEN_HOME[0]}")
+
+
+def check_releases(path, code, out):
+    for found in () if path.startswith(RELEASES_HOME) else RELEASES.finditer(code):
+        if found[0] != "defaults_of" or path not in RELEASE_LABEL_USERS:
+            number = code.count("\n", 0, found.start()) + 1
+            out.append(f"{path}:{number}: {found[0]}: only the loader and recordings know releases")
 
 
 def hash_of(line):
@@ -122,6 +135,7 @@ def check_file(path, text, old=frozenset()):
         if not path.startswith("tests/"):
             out += layers.check_includes(path, text)
             check_bans(path, code, out)
+            check_releases(path, code, out)
     return out
 
 
@@ -154,6 +168,9 @@ def self_test():
         ("sim/sweep/x.c", '#include "sim/kit/target/plan.h"\n', "higher layer"),
         ("sim/sinks/search_checks/x.c", '#include "exporters/common/dates.h"\n', "independent of"),
         ("sim/sweep/swarm/x.c", "long f(void) {\n    return time(0);\n}\n", "banned call time"),
+        ("sim/run/x.c", "bool old = release < SIM_RELEASE_0_11;\n", "know releases"),
+        ("sim/run/x.c", "bool old = scenario->defaults_of[0] != 0;\n", "know releases"),
+        ("sim/kit/x.c", "void f(void) {\n    scenario->old.far_guesses = true;\n}\n", "know releases"),
         ("sim/new/x.c", "", "in no layer"),
         ("sim/run/x.c", "void f(void) {\n    dlopen(0, 1);\n}\n", "dlopen belongs"),
         ("sim/run/x.c", "int f(int a) {\n" + "    a++;\n" * 69 + "}\n", "function of 71 lines"),

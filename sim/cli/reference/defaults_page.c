@@ -1,7 +1,6 @@
 /* See defaults_page.h. */
 #include "sim/cli/reference/defaults_page.h"
 
-#include "sim/base/release.h"
 #include "sim/scenario/camunda_defaults.h"
 
 #include <string.h>
@@ -22,7 +21,7 @@ static void put_head(const char *owner, FILE *out) {
     for (uint32_t version = 0; version < WG_ZEEBE_VERSION_COUNT; version++) {
         fprintf(out, " %s |", wg_zeebe_version_names[version]);
     }
-    fputs(" Up to Waggle 0.10 | Source |\n|---|---|---|", out);
+    fputs(" Source |\n|---|---|", out);
     for (uint32_t version = 0; version < WG_ZEEBE_VERSION_COUNT; version++) {
         fputs("---|", out);
     }
@@ -32,9 +31,9 @@ static void put_head(const char *owner, FILE *out) {
 static void put_row(const struct sim_camunda_default *row, FILE *out) {
     fprintf(out, "| `%s` |", row->key);
     for (uint32_t version = 0; version < WG_ZEEBE_VERSION_COUNT; version++) {
-        fprintf(out, " %s |", sim_camunda_default_value(row, version, sim_release()));
+        fprintf(out, " %s |", sim_camunda_default_value(row, version));
     }
-    fprintf(out, " %s | %s |\n", row->until_0_10 != nullptr ? row->until_0_10 : "", row->source);
+    fprintf(out, " %s |\n", row->source);
 }
 
 void cli_defaults_page(FILE *out) {

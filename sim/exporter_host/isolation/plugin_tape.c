@@ -19,7 +19,7 @@
 
 struct sim_plugin_tape {
     FILE *file;
-    bool replays, is_dated, is_abridged, is_paused;
+    bool replays, is_abridged, is_paused;
     int64_t date_ms;
     uint8_t *bytes; /* of the entry taken last */
     size_t room;
@@ -54,11 +54,13 @@ static uint32_t read_first_line(FILE *file, uint64_t *ret_seed) {
 uint32_t sim_plugin_tape_release(const char *path) {
     uint64_t seed;
     FILE *file = fopen(path, "rbe");
-    uint32_t release = file != NULL ? read_first_line(file, &seed) : 0;
-    if (file != NULL) {
-        fclose(file);
+    if (file == NULL) {
+        return 0;
     }
-    return release;
+    uint32_t release = read_first_line(file, &seed), kind = SIM_TAPE_ANSWER;
+    bool is_dated = fread(&kind, sizeof kind, 1, file) == 1 && kind == SIM_TAPE_DATE;
+    fclose(file);
+    return release == SIM_RELEASE_0_9 && !is_dated ? SIM_RELEASE(0, 5, 0) : release;
 }
 
 /* What is wrong with the head; NULL = nothing. */
@@ -76,7 +78,6 @@ static void read_preface(struct sim_plugin_tape *tape) {
     if (sim_plugin_tape_next_is(tape, SIM_TAPE_DATE) &&
         sim_plugin_tape_take(tape, &kind, &bytes, &len) && len == sizeof tape->date_ms) {
         memcpy(&tape->date_ms, bytes, len);
-        tape->is_dated = true;
     }
     if (sim_plugin_tape_next_is(tape, SIM_TAPE_ABRIDGED)) {
         tape->is_abridged = true;
@@ -97,7 +98,7 @@ struct sim_plugin_tape *sim_plugin_tape_new(const char *path, bool replay, uint6
     }
     if (!replay) {
         fprintf(file, FORMAT "3 seed %" PRIu64 " release %s\n", seed,
-                sim_release_name(sim_release()).text);
+                sim_simulator_name().text);
     } else {
         read_preface(tape);
     }
@@ -125,10 +126,6 @@ bool sim_plugin_tape_is_abridged(const struct sim_plugin_tape *tape) {
 
 int64_t sim_plugin_tape_date(const struct sim_plugin_tape *tape) {
     return tape->date_ms;
-}
-
-bool sim_plugin_tape_is_undated(const struct sim_plugin_tape *tape) {
-    return sim_plugin_tape_replays(tape) && !tape->is_dated;
 }
 
 void sim_plugin_tape_pause(struct sim_plugin_tape *tape, bool is_paused) {

@@ -15,7 +15,8 @@ struct sim_plugin_tape;
  */
 struct sim_plugin_tape *sim_plugin_tape_new(const char *path, bool replay, uint64_t seed,
                                             char *message, size_t size);
-/* The release that wrote the file (sim/base/release.h); 0 if it is no recording. */
+/* The last release that can have written the file (sim/base/release.h); 0 if it is no
+ * recording. */
 uint32_t sim_plugin_tape_release(const char *path);
 void sim_plugin_tape_free(struct sim_plugin_tape *tape);
 /* They are masked in the file, and restored in a replay as far as they are known there. */
@@ -26,8 +27,6 @@ bool sim_plugin_tape_replays(const struct sim_plugin_tape *tape);
 bool sim_plugin_tape_is_abridged(const struct sim_plugin_tape *tape);
 /* The `present_ms` of the recorded run's cluster. */
 int64_t sim_plugin_tape_date(const struct sim_plugin_tape *tape);
-/* Whether it replays a recording of 0.5.0 or earlier, which has no date. Accepts NULL. */
-bool sim_plugin_tape_is_undated(const struct sim_plugin_tape *tape);
 /* While it is paused, nothing is recorded. Accepts NULL. */
 void sim_plugin_tape_pause(struct sim_plugin_tape *tape, bool is_paused);
 

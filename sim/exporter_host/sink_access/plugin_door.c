@@ -144,7 +144,7 @@ static void pass_on(struct wg_exporter_ctx *ctx, struct http_door *server,
     if (seen->is_silenced && sim_silence_begin(ctx, text_all(&seen->raw))) {
         return;
     }
-    if (seen->is_reset && !ctx->port->options.has_faults_of_0_10) {
+    if (seen->is_reset && !ctx->port->options.closes_in_order) {
         http_door_reset(server);
     } else if (seen->raw.len > 0) {
         http_door_answer_with(server, 0, "", seen->raw.ptr, seen->raw.len, 0);

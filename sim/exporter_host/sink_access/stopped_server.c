@@ -35,8 +35,7 @@ static void admit(struct sim_plugin_port *port, wg_node_id process, uint32_t exp
 void sim_stopped_server_admit(struct sim_plugin_port *port, const void *programs,
                               const struct sockaddr_storage *address) {
     uint16_t number = sim_destination_port(address);
-    if (port->options.hooks == nullptr || port->options.has_faults_of_0_10 || number == 0 ||
-        !sim_destination_is_localhost(address)) {
+    if (port->options.hooks == nullptr || number == 0 || !sim_destination_is_localhost(address)) {
         return;
     }
     for (wg_node_id process = 0; process < port->broker_count; process++) {

@@ -223,7 +223,6 @@ struct sim_traced_files *sim_traced_files_new(struct sim_plugin_port *port) {
     files->report.keeps_all = power_loss == SIM_POWER_LOSS_KEEP;
     if (files->is_live) {
         sim_tracer_init(&files->tracer, options->folder);
-        files->tracer.model.has_durable_unlinks = options->has_faults_of_0_10;
         files->tracer.forbids = forbids;
         files->tracer.protects = protects;
         files->tracer.ctx = port;

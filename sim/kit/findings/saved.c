@@ -2,7 +2,8 @@
 #include "sim/kit/findings/saved.h"
 
 #include "reports/findings/failure.h"
-#include "sim/base/release.h"
+#include "sim/base/version.h"
+#include "sim/scenario/migration.h"
 #include "sim/base/text.h"
 #include "sim/kit/findings/needs.h"
 #include "sim/os/files.h"
@@ -78,6 +79,17 @@ static char *text_of_finding(const struct sim_scenario *found, const struct kit_
     return text.ptr;
 }
 
+/* A new release must not rename the findings that users have saved, so its line is replaced. */
+static uint32_t hash_of_finding(const char *text) {
+    static const char line[] = SIM_WRITTEN_FOR ": " CLI_VERSION "\n";
+    const char *at = strstr(text, line);
+    char *neutral = cli_text("%.*s" SIM_WRITTEN_FOR ": 0.11.0\n%s", (int)(at - text), text,
+                             at + strlen(line));
+    uint64_t hash = wg_hash_bytes(neutral, strlen(neutral), 0);
+    free(neutral);
+    return (uint32_t)hash;
+}
+
 char *kit_save_finding(const struct kit_command *command, const struct cli_job *job,
                        const char *invariant) {
     struct sim_scenario found = *job->scenario;
@@ -89,11 +101,8 @@ char *kit_save_finding(const struct kit_command *command, const struct cli_job *
     found.cluster.date_ms = command->target.source->cluster.date_ms; /* it must not age */
     found.finding_seed = job->seed;
     found.finding_replays = wg_is_flaky(&job->result) ? FLAKY_REPLAYS : found.finding_replays;
-    found.written_for = SIM_RELEASE_OF_DEFAULTS; /* nor must a new release */
     char *unnamed = text_of_finding(&found, &command->target);
-    found.written_for = job->scenario->written_for;
-    found.name = cli_text("%s-%08" PRIx32, invariant,
-                          (uint32_t)wg_hash_bytes(unnamed, strlen(unnamed), 0));
+    found.name = cli_text("%s-%08" PRIx32, invariant, hash_of_finding(unnamed));
     char *text = text_of_finding(&found, &command->target);
     char *path = cli_text("%s/%s.yaml", command->save, found.name);
     bool is_new = cli_make_folders(command->save) && cli_create_file(path, text, strlen(text));

@@ -1,7 +1,7 @@
 /* From a plan to a scenario. */
 #include "sim/kit/target/plan.h"
 
-#include "sim/base/release.h"
+#include "sim/base/version.h"
 #include "sim/base/text.h"
 #include "sim/base/units.h"
 #include "sim/kit/target/fitting.h"
@@ -82,7 +82,7 @@ static void add_date(json_t *document, const struct kit_plan *plan,
 static json_t *document_of(const struct kit_plan *plan, const struct kit_target *target,
                            const char *name) {
     json_t *document = json_pack("{ssssss}", "apiVersion", SIM_SCENARIO_API, SIM_WRITTEN_FOR,
-                                 sim_release_name(sim_release()).text, "name", name);
+                                 CLI_VERSION, "name", name);
     add_exporters(document, plan, target);
     /* Its short runs must fill segments, and its faults aim at certain moments. */
     KIT_SET(document, "cluster: { preset: small, costs: fast, version: '%s' }, anyMoment: off",

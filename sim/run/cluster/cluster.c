@@ -1,5 +1,4 @@
 /* Setting up the cluster of a run, and taking it down. What happens in between begins in loop.c. */
-#include "sim/base/release.h"
 #include "sim/run/cluster/cluster.h"
 
 #include "sim/base/epoch.h"
@@ -116,10 +115,10 @@ static void make_clients(struct sim_cluster *c) {
     c->workload = sim_workload_new(c->scenario->workloads, c->scenario->workload_count,
                                    c->scenario->processes, c->scenario->process_count,
                                    &c->scenario->cluster, c->choices, &ports);
-    if (c->scenario->written_for >= SIM_RELEASE_OF_DEFAULTS) { /* older recordings would not fit */
+    if (!c->scenario->old.unpaced_ending) {
         sim_workload_pace_ending(c->workload);
     }
-    if (c->scenario->written_for <= SIM_RELEASE_0_10) {
+    if (c->scenario->old.far_guesses) {
         sim_workload_look_far_ahead(c->workload);
     }
     if (!sim_has_varied_payloads(c->scenario)) {

@@ -3,7 +3,6 @@
 #include "sim/run/cluster/plugins.h"
 
 #include "sim/base/references.h"
-#include "sim/base/release.h"
 #include "sim/exporter_host/evidence/observer.h"
 #include "sim/exporter_host/refusals.h"
 #include "sim/exporter_host/sequence.h"
@@ -513,7 +512,7 @@ struct sim_plugin_port *sim_plugins_init(struct sim_cluster *c) {
     options.hooks = &sim_cluster_sink_hooks;
     options.proxy_hooks = &sim_cluster_proxy_hooks;
     options.holds_calls = sim_scenario_holds_calls(c->scenario);
-    options.has_faults_of_0_10 = c->scenario->written_for <= SIM_RELEASE_0_10;
+    options.closes_in_order = c->scenario->old.orderly_close;
     set_contract(c->scenario, &options);
     options.services = c->services;
     options.ctx = c;

@@ -5,7 +5,6 @@
 #include "reports/phrase.h"
 #include "reports/verdict/doubts.h"
 #include "reports/verdict/warnings.h"
-#include "sim/base/release.h"
 #include "sim/exporter_host/clock/flush_phase.h"
 #include "sim/run/cluster/cluster.h"
 
@@ -26,7 +25,7 @@ static void set_head_starts(struct sim_cluster *c, wg_time distribution, wg_time
 }
 
 static bool varies_flushes(const struct sim_scenario *scenario) {
-    return scenario->written_for >= SIM_RELEASE_OF_DEFAULTS && scenario->exporter_count > 0;
+    return !scenario->old.fixed_flush_phase && scenario->exporter_count > 0;
 }
 
 void sim_timer_phases_begin(struct sim_cluster *c) {

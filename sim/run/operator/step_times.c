@@ -4,7 +4,6 @@
 #include "reports/step_label.h"
 #include "reports/figures/step_times.h"
 #include "reports/verdict/steps.h"
-#include "sim/base/release.h"
 #include "sim/judges/gauges.h"
 #include "sim/run/operator/parts.h"
 #include "sim/world/spec/step_table.h"
@@ -116,16 +115,6 @@ static bool is_any_backup_being_taken(const struct sim_cluster *c) {
     return is_taken;
 }
 
-/* Such recordings expect the load to wait for a failed backup, which adds to `backupAge`. */
-static bool may_be_recorded_by_0_10(const struct sim_scenario *scenario) {
-    bool limits_age = false;
-    for (uint32_t i = 0; i < scenario->expect_count; i++) {
-        const struct sim_expect_options *own = &scenario->expects[i];
-        limits_age |= own->kind == SIM_EXPECT_FIGURE && strcmp(own->figure, "backupAge") == 0;
-    }
-    return scenario->written_for <= SIM_RELEASE_0_10 && !limits_age;
-}
-
 static void note_complete_backups(struct sim_cluster *c) {
     struct sim_points points = {NULL, 0};
     for (uint32_t step = 0; step < c->operator->step_times.count; step++) {
@@ -141,7 +130,7 @@ static void note_complete_backups(struct sim_cluster *c) {
             }
             is_in_progress |= point->id == own->backup && point->goes_on;
         }
-        if (waits && !may_be_recorded_by_0_10(c->scenario)) {
+        if (waits && !c->scenario->old.waits_for_failed_backup) {
             own->is_abandoned =
                 !is_any_backup_being_taken(c) || (own->is_abandoned && !is_in_progress);
         }

@@ -69,9 +69,9 @@ void sim_workload_free(struct sim_workload *w);
 /* Many long timers then fire at their own pace after a jump of the clocks, and a process with very
  * many elements gets a slower trickle. */
 void sim_workload_pace_ending(struct sim_workload *w);
-/* Large variables then repeat one letter, as they did until 0.10. */
+/* Large variables then repeat one letter. */
 void sim_workload_use_uniform_payloads(struct sim_workload *w);
-/* Responses then consider all of a large model, as recordings of 0.10 expect. */
+/* Responses then consider all of a large model. */
 void sim_workload_look_far_ahead(struct sim_workload *w);
 void sim_workload_start(struct sim_workload *w, wg_time now);
 void sim_workload_on_timer(struct sim_workload *w, uint32_t id, wg_time now);

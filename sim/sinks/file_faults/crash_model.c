@@ -108,9 +108,6 @@ void sim_crash_model_unlinked(struct sim_crash_model *model, const char *path, i
     sim_crash_model_commit_names(model);
     add(model, (struct sim_name_change){
                    .path = sim_must_copy(path), .replaced = removed, .removes = true});
-    if (model->has_durable_unlinks) {
-        sim_crash_model_commit_names(model);
-    }
 }
 
 void sim_crash_model_unlink_outside(struct sim_crash_model *model, const char *path) {

@@ -24,7 +24,6 @@ struct sim_crash_model {
     struct sim_unsynced_data data;
     struct sim_name_change pending[SIM_PENDING_NAMES_MAX]; /* oldest first */
     size_t pending_count;
-    bool has_durable_unlinks; /* as until 0.10 */
 };
 
 /* After a file, folder or symbolic link has been created. */

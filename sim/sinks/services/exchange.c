@@ -7,7 +7,6 @@
  *  2. Neither a timeout nor the caller's death calls back a request that has left.
  *  3. An exchange lives as long as a timer of it is set. */
 #include "sim/base/memory.h"
-#include "sim/base/release.h"
 #include "sim/os/secrets/secrets.h"
 #include "sim/sinks/services/content_encoding.h"
 #include "sim/sinks/services/gateway.h"
@@ -462,7 +461,7 @@ static void arrive(struct sim_exchange *x) {
     if (sim_service_suffers(service, SIM_TROUBLE_SLOW)) {
         wait += (wg_time)sim_service_trouble_value(service, SIM_TROUBLE_SLOW);
         /* If that outlasts the timeout, a client's connection stays open. */
-        x->is_silenced = sim_service_scenario(service)->written_for > SIM_RELEASE_0_10;
+        x->is_silenced = !sim_service_scenario(service)->old.orderly_close;
     }
     x->restarts = service->restarts;
     tell(x, SIM_HTTP_ARRIVED, 0);

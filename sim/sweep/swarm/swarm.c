@@ -1,7 +1,7 @@
 /* Puts the parts of a drawn scenario together. */
 #include "sim/sweep/swarm/swarm.h"
 
-#include "sim/base/release.h"
+#include "sim/base/version.h"
 #include "sim/os/files.h"
 #include "sim/os/own_files.h"
 #include "sim/scenario/migration.h"
@@ -68,7 +68,7 @@ char *swarm_scenario(const struct swarm_source *source, uint64_t seed, const cha
     /* The run uses `seed` itself, and its choices must be independent of these. */
     struct sim_choices *choices = sim_choices_new(sim_scenario_seed("drawn", seed));
     swarm_put(&d->w, "apiVersion", SIM_SCENARIO_API);
-    swarm_put(&d->w, SIM_WRITTEN_FOR, "%s", sim_release_name(sim_release()).text);
+    swarm_put(&d->w, SIM_WRITTEN_FOR, "%s", CLI_VERSION);
     swarm_put(&d->w, "name", "\"%s\"", source->name);
     for (size_t i = 0; i < sizeof parts / sizeof parts[0]; i++) {
         sim_stream_init(&d->w.stream, choices, SIM_CONCERN_WORKLOAD, i);

@@ -2,7 +2,6 @@
 #ifndef SIM_WORLD_SPEC_PAYLOADS_H
 #define SIM_WORLD_SPEC_PAYLOADS_H
 
-#include "sim/base/release.h"
 #include "sim/world/spec/scenario.h"
 
 /* Only a user's exporter can tell the difference, and long runs need far more scratch space. */
@@ -11,7 +10,7 @@ static inline bool sim_has_varied_payloads(const struct sim_scenario *scenario) 
     for (uint32_t i = 0; i < scenario->exporter_count; i++) {
         has_users_exporter |= scenario->exporters[i].path != nullptr;
     }
-    return has_users_exporter && scenario->written_for > SIM_RELEASE_0_10;
+    return has_users_exporter && !scenario->old.uniform_payloads;
 }
 
 #endif

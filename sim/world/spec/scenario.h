@@ -3,6 +3,7 @@
 #ifndef SIM_SCENARIO_SCENARIO_H
 #define SIM_SCENARIO_SCENARIO_H
 
+#include "sim/world/spec/old_behaviour.h"
 #include "sim/world/kernel/node_set.h"
 #include "sim/world/spec/caveat.h"
 #include "sim/world/spec/process.h"
@@ -466,7 +467,8 @@ struct sim_scenario {
     char *name, *path; /* path as given on the command line */
     char *overrides; /* that were applied to its file (sim/scenario/overrides.h), or NULL */
     char *description; /* the `question:` key: which question the scenario answers */
-    uint32_t written_for;  /* the release whose defaults it has (sim/base/release.h) */
+    char defaults_of[16]; /* for reports: the release that it names, if that had other defaults */
+    struct sim_old_behaviour old; /* only in the replay of an old recording */
     uint32_t minimal_load; /* it has only as much load as a failure needed */
     struct sim_patterns idle_settings; /* a sentence on each key that has no effect */
     struct sim_cluster_options cluster;

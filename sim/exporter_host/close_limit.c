@@ -3,7 +3,7 @@
 
 #include "exporters/loader/debugger.h"
 #include "sim/exporter_host/clock/waiter.h"
-#include "sim/exporter_host/isolation/plugin_tape.h"
+#include "sim/exporter_host/isolation/observe.h"
 #include "sim/exporter_host/plugin_internal.h"
 #include "sim/os/real_time.h"
 
@@ -95,12 +95,8 @@ void sim_close_limit_watch(struct wg_exporter_ctx *ctx) {
 }
 
 bool sim_close_limit_replay_next(struct wg_exporter_ctx *ctx) {
-    struct sim_plugin_tape *tape = ctx->port->options.tape;
-    enum sim_tape_kind kind;
-    const uint8_t *bytes;
-    size_t len;
-    if (!is_closing(ctx) || !sim_plugin_tape_next_is(tape, SIM_TAPE_CLOSE_OVERDUE) ||
-        !sim_plugin_tape_take(tape, &kind, &bytes, &len)) {
+    if (!is_closing(ctx) ||
+        !sim_observe_mark(ctx->port->options.tape, SIM_TAPE_CLOSE_OVERDUE, false)) {
         return false;
     }
     report(ctx, (struct sim_waiter){0});

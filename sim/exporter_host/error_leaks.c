@@ -1,6 +1,7 @@
 /* See error_leaks.h. */
 #include "sim/exporter_host/error_leaks.h"
 
+#include "sim/exporter_host/isolation/observe.h"
 #include "sim/exporter_host/plugin_internal.h"
 #include "sim/os/files.h"
 
@@ -85,7 +86,7 @@ void sim_leaks_note_error(struct wg_exporter_ctx *ctx) {
     const struct sim_plugin_port_options *options = &ctx->port->options;
     struct sim_error_leaks *leaks = &ctx->leaks;
     if (options->hooks == NULL || options->exporters[ctx->exporter].path == NULL ||
-        (ctx->process != NULL && sim_plugin_tape_replays(options->tape))) {
+        sim_plugin_tape_replays(sim_tape_of(ctx))) {
         return;
     }
     if (++leaks->errors == 1) {
@@ -96,18 +97,13 @@ void sim_leaks_note_error(struct wg_exporter_ctx *ctx) {
     }
 }
 
+static text_view found_leak(void *found) { return found != NULL ? text_of(found) : SIM_ABSENT; }
+
 void sim_leaks_report(struct wg_exporter_ctx *ctx) {
-    struct sim_plugin_tape *tape = ctx->process == NULL ? NULL : ctx->port->options.tape;
     char *found = ctx->leaks.found;
-    enum sim_tape_kind kind;
-    const uint8_t *bytes;
-    size_t len;
-    if (sim_plugin_tape_replays(tape) && sim_plugin_tape_next_is(tape, SIM_TAPE_ERROR_LEAK) &&
-        sim_plugin_tape_take(tape, &kind, &bytes, &len)) {
-        sim_plugin_breach(ctx, SIM_BREACH_ERROR_LEAK, 0, "%.*s", (int)len, (const char *)bytes);
-    } else if (found != NULL) {
-        sim_plugin_tape_put(tape, SIM_TAPE_ERROR_LEAK, found, strlen(found));
-        sim_plugin_breach(ctx, SIM_BREACH_ERROR_LEAK, 0, "%s", found);
+    text_view leak = sim_observe(sim_tape_of(ctx), SIM_TAPE_ERROR_LEAK, found_leak, found);
+    if (sim_is_present(leak)) {
+        sim_plugin_breach(ctx, SIM_BREACH_ERROR_LEAK, 0, "%.*s", TEXT_ARG(leak));
         ctx->leaks.found = NULL;
         free(found);
     }

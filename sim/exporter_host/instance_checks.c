@@ -1,6 +1,7 @@
 /* See instance_checks.h. What /proc showed is recorded, so that a replay has the same verdict. */
 #include "sim/exporter_host/instance_checks.h"
 
+#include "sim/exporter_host/isolation/observe.h"
 #include "sim/exporter_host/plugin_internal.h"
 
 #include <inttypes.h>
@@ -35,20 +36,26 @@ void sim_check_unopened_close(struct wg_exporter_ctx *ctx, int32_t result) {
     }
 }
 
+struct leak_search {
+    struct sim_resources *history;
+    pid_t pid;
+    char *what;
+    size_t size;
+};
+
+static text_view sample_resources(void *self) {
+    struct leak_search *s = self;
+    return sim_resources_sample(s->history, s->pid, s->what, s->size) ? text_of(s->what)
+                                                                      : SIM_ABSENT;
+}
+
 /* Leaves `what` empty unless something has leaked. */
 static void find_leak(struct wg_exporter_ctx *ctx, struct sim_resources *history, char *what,
                       size_t size) {
-    struct sim_plugin_tape *tape = ctx->process == NULL ? NULL : ctx->port->options.tape;
-    enum sim_tape_kind kind;
-    const uint8_t *bytes;
-    size_t len;
-    if (!sim_plugin_tape_replays(tape)) {
-        if (sim_resources_sample(history, ctx->pid, what, size)) {
-            sim_plugin_tape_put(tape, SIM_TAPE_LEAK, what, strlen(what));
-        }
-    } else if (sim_plugin_tape_next_is(tape, SIM_TAPE_LEAK) &&
-               sim_plugin_tape_take(tape, &kind, &bytes, &len)) {
-        snprintf(what, size, "%.*s", (int)len, (const char *)bytes);
+    struct leak_search search = {history, ctx->pid, what, size};
+    text_view leak = sim_observe(sim_tape_of(ctx), SIM_TAPE_LEAK, sample_resources, &search);
+    if (sim_entry_to_prefix(leak, what, size)) {
+        what[leak.len] = '\0';
     }
 }
 

@@ -5,6 +5,7 @@
 #include "sim/base/memory.h"
 #include "sim/exporter_host/clock/follow.h"
 #include "sim/exporter_host/clock/own_clock.h"
+#include "sim/exporter_host/isolation/observe.h"
 #include "sim/exporter_host/sink_access/crash_contents.h"
 #include "sim/exporter_host/sink_access/database_rewind.h"
 #include "sim/exporter_host/sink_access/plugin_http.h"
@@ -252,25 +253,29 @@ static void note_for_outage(struct wg_exporter_ctx *ctx, const struct sim_plugin
     }
 }
 
+struct back_off {
+    const struct wg_exporter_ctx *ctx;
+    struct sim_observer *observer;
+    wg_time delay;
+};
+
+static text_view measure_back_off(void *self) {
+    struct back_off *own = self;
+    struct sim_plugin_port *port = own->ctx->port;
+    own->delay = sim_observer_back_off(own->observer);
+    if (own->delay > 0) { /* so it is not just waiting for its batch to age */
+        port->exporters[own->ctx->exporter].flushes.last_tick = 0;
+    }
+    own->delay = sim_follow_needs_calls(&port->jumps) ? 0 : own->delay;
+    return own->delay > 0 ? SIM_BYTES_OF(own->delay) : SIM_ABSENT;
+}
+
 /* A replay sees neither faults nor rejections, so it takes the delay from the recording. */
 static wg_time back_off_of(const struct wg_exporter_ctx *ctx, struct sim_observer *observer) {
-    struct sim_plugin_tape *tape = ctx->process != NULL ? ctx->port->options.tape : NULL;
-    wg_time delay = 0;
-    enum sim_tape_kind kind;
-    const uint8_t *bytes;
-    size_t len;
-    if (!sim_plugin_tape_replays(tape)) {
-        delay = sim_observer_back_off(observer);
-        if (delay > 0) { /* so it is not just waiting for its batch to age */
-            ctx->port->exporters[ctx->exporter].flushes.last_tick = 0;
-        }
-        delay = sim_follow_needs_calls(&ctx->port->jumps) ? 0 : delay;
-        sim_plugin_tape_put(delay > 0 ? tape : NULL, SIM_TAPE_BACK_OFF, &delay, sizeof delay);
-    } else if (sim_plugin_tape_next_is(tape, SIM_TAPE_BACK_OFF) &&
-               sim_plugin_tape_take(tape, &kind, &bytes, &len) && len == sizeof delay) {
-        memcpy(&delay, bytes, len);
-    }
-    return delay;
+    struct back_off own = {ctx, observer, 0};
+    sim_entry_to_value(sim_observe(sim_tape_of(ctx), SIM_TAPE_BACK_OFF, measure_back_off, &own),
+                       &own.delay, sizeof own.delay);
+    return own.delay;
 }
 
 static void back_off(struct wg_exporter_ctx *ctx, struct sim_observer *observer) {

@@ -170,6 +170,11 @@ static inline struct sim_observer *sim_plugin_observer(const struct sim_plugin_p
                                        : port->options.reference_observer;
 }
 
+/* NULL for code in Waggle's own process, which a replay runs again. */
+static inline struct sim_plugin_tape *sim_tape_of(const struct wg_exporter_ctx *ctx) {
+    return ctx->process != NULL ? ctx->port->options.tape : NULL;
+}
+
 /* A process of that node has been killed (WG_NODE_NONE: all of them, at the end). Looks at what its
  * exporters have stored, and tells it as facts. */
 void sim_plugin_look_at_storage(struct sim_plugin_port *port, wg_node_id node);

@@ -1,7 +1,7 @@
 /* See purge.h. */
 #include "sim/exporter_host/purge.h"
 
-#include "sim/exporter_host/isolation/plugin_tape.h"
+#include "sim/exporter_host/isolation/observe.h"
 #include "sim/exporter_host/plugin_internal.h"
 #include "sim/sinks/services/services.h"
 #include "sim/world/spec/scenario.h"
@@ -42,7 +42,7 @@ static bool may_use_second_server(const struct purge *purge) {
     const struct sim_exporter_options *entry = options->exporters[purge->exporter].entry;
     return entry != NULL && entry->connects_to.count > 0 &&
            (entry->service != 0 || entry->database != NULL || entry->proxy != NULL) &&
-           sim_plugin_tape_exchange_mark(options->tape, SIM_TAPE_PURGE_WITHHELD);
+           sim_observe_mark(options->tape, SIM_TAPE_PURGE_WITHHELD, true);
 }
 
 /* A lower bound: of the simulated sink, only the last record of each partition is known. */

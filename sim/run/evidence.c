@@ -10,6 +10,7 @@
 #include "sim/exporter_host/evidence/native_report.h"
 #include "sim/exporter_host/evidence/observer.h"
 #include "sim/exporter_host/evidence/printed.h"
+#include "sim/exporter_host/isolation/observe.h"
 #include "sim/exporter_host/sink_access/crash_contents.h"
 #include "sim/exporter_host/sink_access/plugin_proxy.h"
 #include "sim/os/files.h"
@@ -91,14 +92,8 @@ bool sim_probe_is_stuck(struct sim_cluster *c) {
 
 /* A replay has neither a server nor threads to observe. */
 static struct wg_evidence *take_recorded(struct sim_plugin_tape *tape) {
-    enum sim_tape_kind kind;
-    const uint8_t *bytes;
-    size_t len;
-    if (!sim_plugin_tape_replays(tape) || !sim_plugin_tape_next_is(tape, SIM_TAPE_EVIDENCE) ||
-        !sim_plugin_tape_take(tape, &kind, &bytes, &len)) {
-        return NULL;
-    }
-    return wg_evidence_from_text((const char *)bytes, len);
+    text_view json = sim_observe(tape, SIM_TAPE_EVIDENCE, nullptr, nullptr);
+    return sim_is_present(json) ? wg_evidence_from_text(json.ptr, json.len) : NULL;
 }
 
 static bool is_lost(const struct sim_cluster *c, uint32_t exporter, struct sim_damage damage) {
@@ -180,9 +175,7 @@ void sim_evidence_fill(const struct sim_cluster *c, struct wg_run_result *result
         sim_evidence_add_native(result->evidence, output, path);
         free(output);
     }
-    if (!folder->replays) {
-        char *json = wg_evidence_to_text(result->evidence);
-        sim_plugin_tape_put(folder->tape, SIM_TAPE_EVIDENCE, json, strlen(json));
-        free(json);
-    }
+    char *json = wg_evidence_to_text(result->evidence);
+    sim_plugin_tape_put(folder->tape, SIM_TAPE_EVIDENCE, json, strlen(json));
+    free(json);
 }

@@ -4,6 +4,7 @@
 #include "sim/run/sanitizer.h"
 
 #include "exporters/loader/debugger.h"
+#include "sim/exporter_host/isolation/observe.h"
 #include "sim/exporter_host/plugin_internal.h"
 #include "sim/run/cluster/cluster.h"
 
@@ -35,18 +36,12 @@ static enum wg_leak_outcome find_leaks_here(const struct sim_cluster *c) {
     return is_permitted ? wg_sanitizer_find_leaks() : WG_LEAKS_UNCHECKED;
 }
 
-/* Recordings of earlier releases have no outcome. */
+static text_view one_byte(void *byte) { return (text_view){byte, 1}; }
+
 static enum wg_leak_outcome isolated_leaks(struct sim_plugin_port *port) {
-    struct sim_plugin_tape *tape = port->options.tape;
-    enum sim_tape_kind kind;
-    const uint8_t *bytes;
-    size_t len;
-    if (!sim_plugin_tape_replays(tape)) {
-        sim_plugin_tape_put(tape, SIM_TAPE_LEAK_OUTCOME, &port->leak_outcome, 1);
-    } else if (sim_plugin_tape_next_is(tape, SIM_TAPE_LEAK_OUTCOME) &&
-               sim_plugin_tape_take(tape, &kind, &bytes, &len) && len == 1) {
-        port->leak_outcome = bytes[0];
-    }
+    void *outcome = &port->leak_outcome;
+    sim_entry_to_value(sim_observe(port->options.tape, SIM_TAPE_LEAK_OUTCOME, one_byte, outcome),
+                       outcome, 1);
     return (enum wg_leak_outcome)port->leak_outcome;
 }
 

@@ -1,10 +1,25 @@
 /* Packs findings into one buffer (findings.h, subject.h). */
+#include "sim/judges/stored.h"
 #include "sim/storage_checks/subject.h"
 
 void sim_findings_add(struct sim_findings *findings, struct sim_finding finding, const char *text) {
     finding.text_bytes = (uint32_t)strlen(text) + 1;
     text_put(&findings->bytes, (text_view){(const char *)&finding, sizeof finding});
     text_put(&findings->bytes, (text_view){text, finding.text_bytes});
+}
+
+/* Old recordings have several kinds of mismatch, each with its own numbers. */
+static void renumber(struct sim_finding *finding) {
+    static const enum sim_mismatch first[] = {
+        [SIM_FOUND_LINES_MISSING] = SIM_MISMATCH_LINES_MISSING,
+        [SIM_FOUND_LINES_EXTRA] = SIM_MISMATCH_LINES_EXTRA,
+        [SIM_FOUND_COLLISION] = SIM_MISMATCH_COLLISION,
+        [SIM_FOUND_DEPENDENCE] = SIM_DEPENDS_ON_PARTITIONS,
+        [SIM_FOUND_CONTRADICTION] = SIM_CONTRADICTS_COMPLETENESS};
+    if (finding->kind < sizeof first / sizeof *first && first[finding->kind] != 0) {
+        finding->number = (int64_t)(first[finding->kind] + (uint64_t)finding->number);
+        finding->kind = SIM_FOUND_MISMATCH;
+    }
 }
 
 const char *sim_findings_next(const struct sim_findings *findings, size_t *offset,
@@ -20,6 +35,7 @@ const char *sim_findings_next(const struct sim_findings *findings, size_t *offse
         return NULL; /* a damaged recording */
     }
     *offset += sizeof *ret_finding + bytes;
+    renumber(ret_finding);
     return text;
 }
 

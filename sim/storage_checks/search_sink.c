@@ -3,6 +3,7 @@
 
 #include "exporters/common/json_scan.h"
 #include "sim/base/sort.h"
+#include "sim/exporter_host/isolation/observe.h"
 #include "sim/storage_checks/experiments/profile.h"
 #include "sim/sinks/model/model.h"
 #include "sim/sinks/model/log.h"
@@ -139,13 +140,10 @@ void sim_search_sink_learn(struct sim_subject *subject, struct sim_plugin_tape *
 }
 
 void sim_search_sink_replay(struct sim_subject *subject, struct sim_plugin_tape *tape) {
-    enum sim_tape_kind kind;
-    const uint8_t *bytes;
-    size_t len;
-    if (sim_plugin_tape_next_is(tape, SIM_TAPE_INDICES) &&
-        sim_plugin_tape_take(tape, &kind, &bytes, &len) && len >= 2 && bytes[0] == subject->index) {
-        subject->indices.has_no_archive = bytes[1] != 0;
-        text_put(&subject->indices.others, (text_view){(const char *)bytes + 2, len - 2});
+    text_view entry = sim_observe(tape, SIM_TAPE_INDICES, nullptr, nullptr);
+    if (entry.len >= 2 && (uint8_t)entry.ptr[0] == subject->index) {
+        subject->indices.has_no_archive = entry.ptr[1] != 0;
+        text_put(&subject->indices.others, (text_view){entry.ptr + 2, entry.len - 2});
     }
 }
 

@@ -3,7 +3,7 @@
 
 #include "exporters/common/json_scan.h"
 #include "reports/sink_tables.h"
-#include "sim/exporter_host/isolation/plugin_tape.h"
+#include "sim/exporter_host/isolation/observe.h"
 #include "sim/exporter_host/sink_access/database_rewind.h"
 #include "sim/storage_checks/approved_check.h"
 #include "sim/storage_checks/assertions.h"
@@ -556,18 +556,6 @@ static void count(struct sim_storage_checks *checks, const struct sim_finding *f
     output->empty_states += f->kind == SIM_FOUND_EMPTY_STATE ? (uint64_t)f->number : 0;
 }
 
-/* Old recordings have several kinds of mismatch, each with its own numbers. */
-static uint64_t mismatch_of(const struct sim_finding *f) {
-    static const enum sim_mismatch first[] = {
-        [SIM_FOUND_LINES_MISSING] = SIM_MISMATCH_LINES_MISSING,
-        [SIM_FOUND_LINES_EXTRA] = SIM_MISMATCH_LINES_EXTRA,
-        [SIM_FOUND_COLLISION] = SIM_MISMATCH_COLLISION,
-        [SIM_FOUND_DEPENDENCE] = SIM_DEPENDS_ON_PARTITIONS,
-        [SIM_FOUND_CONTRADICTION] = SIM_CONTRADICTS_COMPLETENESS,
-        [SIM_FOUND_MISMATCH] = SIM_MISMATCH_ASSERTION};
-    return first[f->kind] + (uint64_t)f->number;
-}
-
 /* A recording may be damaged. */
 static void tell_role(struct sim_storage_checks *checks, struct sim_judges *judges,
                       const struct sim_finding *f, const char *table) {
@@ -610,14 +598,9 @@ static void tell(struct sim_storage_checks *checks, struct sim_judges *judges,
     case SIM_FOUND_STATE_NOT_CHECKED:
         sim_judges_not_checked_because(judges, code_of(f), (int32_t)f->exporter, text, 1);
         break;
-    case SIM_FOUND_LINES_MISSING:
-    case SIM_FOUND_LINES_EXTRA:
-    case SIM_FOUND_COLLISION:
-    case SIM_FOUND_DEPENDENCE:
-    case SIM_FOUND_CONTRADICTION:
     case SIM_FOUND_MISMATCH:
-        if (mismatch_of(f) < SIM_MISMATCH_COUNT) { /* a recording may be damaged */
-            sim_judges_state_violated(judges, f->exporter, (enum sim_mismatch)mismatch_of(f),
+        if ((uint64_t)f->number < SIM_MISMATCH_COUNT) { /* a recording may be damaged */
+            sim_judges_state_violated(judges, f->exporter, (enum sim_mismatch)f->number,
                                       &checks->place, text);
         }
         checks->place = (struct sim_place){0};
@@ -686,30 +669,35 @@ void sim_storage_checks_history(const struct sim_storage_checks *checks, uint32_
     sim_forward_history(&checks->findings, exporter, evidence);
 }
 
-/* Recordings of runs without findings, and older ones, have no such entry. */
-static void take_recorded(struct sim_storage_checks *checks) {
-    enum sim_tape_kind kind;
-    const uint8_t *bytes;
-    size_t len;
-    checks->findings.bytes.len = 0;
-    if (sim_plugin_tape_next_is(checks->options.tape, SIM_TAPE_FINDINGS) &&
-        sim_plugin_tape_take(checks->options.tape, &kind, &bytes, &len)) {
-        text_put(&checks->findings.bytes, (text_view){(const char *)bytes, len});
-    }
+struct examination {
+    struct sim_storage_checks *checks;
+    struct sim_judges *judges;
+    char *message;
+    size_t size;
+    bool has_failed;
+};
+
+/* The recording of a run without findings has no such entry. */
+static text_view examine(void *self) {
+    struct examination *own = self;
+    own->has_failed = !check_all(own->checks, own->judges, own->message, own->size);
+    const struct text *bytes = &own->checks->findings.bytes;
+    return !own->has_failed && bytes->len > 0 ? text_all(bytes) : SIM_ABSENT;
 }
 
 bool sim_storage_checks_finish(struct sim_storage_checks *checks, struct sim_judges *judges,
                                struct sim_services *services, char *message, size_t size) {
     const struct sim_scenario *scenario = checks->options.scenario;
     checks->services = services;
-    const struct text *bytes = &checks->findings.bytes;
-    if (sim_plugin_tape_replays(checks->options.tape)) {
-        take_recorded(checks);
-    } else if (!check_all(checks, judges, message, size)) {
+    struct examination own = {checks, judges, message, size, false};
+    text_view found = sim_observe(checks->options.tape, SIM_TAPE_FINDINGS, examine, &own);
+    if (own.has_failed) {
         return false;
-    } else if (bytes->len > 0) {
-        sim_plugin_tape_put(checks->options.tape, SIM_TAPE_FINDINGS, bytes->ptr, bytes->len);
     }
+    struct text copy = {};
+    text_put(&copy, sim_is_present(found) ? found : text_of(""));
+    text_free(&checks->findings.bytes);
+    checks->findings.bytes = copy;
     struct sim_finding f;
     const char *text;
     for (size_t at = 0; (text = sim_findings_next(&checks->changes, &at, &f)) != NULL;) {

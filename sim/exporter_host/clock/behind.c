@@ -1,7 +1,7 @@
 /* See behind.h. */
 #include "sim/exporter_host/clock/behind.h"
 
-#include "sim/exporter_host/isolation/plugin_tape.h"
+#include "sim/exporter_host/isolation/observe.h"
 #include "sim/exporter_host/plugin_internal.h"
 
 #include <stdio.h>
@@ -85,9 +85,7 @@ static void take_note(struct wg_exporter_ctx *ctx, enum sim_tape_kind kind, cons
 }
 
 static void record_note(struct wg_exporter_ctx *ctx, enum sim_tape_kind kind, const char *text) {
-    if (ctx->process != NULL) { /* a replay runs the other shared objects again */
-        sim_plugin_tape_put(ctx->port->options.tape, kind, text, strlen(text));
-    }
+    sim_plugin_tape_put(sim_tape_of(ctx), kind, text, strlen(text));
     take_note(ctx, kind, text, strlen(text));
 }
 
@@ -137,15 +135,28 @@ static bool has_waited_for_clock(const struct wg_exporter_ctx *ctx) {
            (ctx->port->has_real_clocks && ctx->suspect_calls > 1 && !ctx->flush_timer.has_failed);
 }
 
+static text_view why_it_waited(void *self) {
+    const struct wg_exporter_ctx *ctx = self;
+    bool is_behind =
+        ctx->suspect_calls > 0 && has_waited_for_clock(ctx) && ctx->port->jumps.behind[0] == '\0';
+    return is_behind ? text_of(ctx->port->suspicion.latest) : SIM_ABSENT;
+}
+
+static bool observe_note(struct wg_exporter_ctx *ctx, enum sim_tape_kind kind,
+                         sim_measure *measure) {
+    text_view note = sim_observe(sim_tape_of(ctx), kind, measure, ctx);
+    if (sim_is_present(note)) {
+        take_note(ctx, kind, note.ptr, note.len);
+    }
+    return sim_is_present(note);
+}
+
 void sim_behind_note_acknowledgement(struct wg_exporter_ctx *ctx) {
     struct sim_plugin_port *port = ctx->port;
     port->suspicion.has_idle_acknowledgement |= ctx->flush_timer.is_idle_call;
     port->suspicion.has_background_work |= ctx->flush_timer.is_idle_call || port->jumps.granted > 0;
-    if (ctx->process != nullptr && sim_plugin_tape_replays(port->options.tape)) {
-        sim_behind_replay_next(ctx);
-    } else if (ctx->suspect_calls > 0 && has_waited_for_clock(ctx) &&
-               port->jumps.behind[0] == '\0') {
-        record_note(ctx, SIM_TAPE_CLOCK_BEHIND, port->suspicion.latest);
+    if (!observe_note(ctx, SIM_TAPE_CLOCK_BEHIND, why_it_waited)) {
+        observe_note(ctx, SIM_TAPE_CLOCK_EXCUSE, nullptr);
     }
     ctx->suspect_calls = 0;
 }
@@ -158,15 +169,6 @@ void sim_behind_note_stall(struct sim_plugin_port *port) {
 }
 
 bool sim_behind_replay_next(struct wg_exporter_ctx *ctx) {
-    struct sim_plugin_tape *tape = ctx->port->options.tape;
-    enum sim_tape_kind kind;
-    const uint8_t *bytes;
-    size_t len;
-    if (!(sim_plugin_tape_next_is(tape, SIM_TAPE_CLOCK_BEHIND) ||
-          sim_plugin_tape_next_is(tape, SIM_TAPE_CLOCK_EXCUSE)) ||
-        !sim_plugin_tape_take(tape, &kind, &bytes, &len)) {
-        return false;
-    }
-    take_note(ctx, kind, (const char *)bytes, len);
-    return true;
+    return observe_note(ctx, SIM_TAPE_CLOCK_BEHIND, nullptr) ||
+           observe_note(ctx, SIM_TAPE_CLOCK_EXCUSE, nullptr);
 }

@@ -3,7 +3,7 @@
 #include "sim/exporter_host/clock/flush_timers.h"
 
 #include "exporters/clock-hook/linked.h"
-#include "sim/exporter_host/isolation/plugin_tape.h"
+#include "sim/exporter_host/isolation/observe.h"
 #include "sim/exporter_host/plugin_internal.h"
 
 #include <sys/param.h>
@@ -81,9 +81,8 @@ static void note_timer(struct wg_exporter_ctx *ctx, struct sim_flush_habits *hab
 /* A thread's request is served in the next call, and so looks like the work of that call. But its
  * age only shows how long the run has waited before it let the library's timer expire. */
 static bool has_waited_for_library(const struct sim_plugin_port *port) {
-    struct sim_plugin_tape *tape = port->options.tape;
-    return (sim_plugin_tape_replays(tape) || port->jumps.has_late_request) &&
-           sim_plugin_tape_exchange_mark(tape, SIM_TAPE_LIBRARY_FLUSH);
+    return sim_observe_mark(port->options.tape, SIM_TAPE_LIBRARY_FLUSH,
+                            port->jumps.has_late_request);
 }
 
 static void note_interval(struct sim_flush_habits *habits, wg_time interval, bool is_own) {
@@ -135,7 +134,7 @@ void sim_flush_note_return(struct wg_exporter_ctx *ctx) {
 
 /* Recordings of versions that did not wait for flushes must replay as they ran. */
 static bool is_in_recording(const struct sim_plugin_port *port) {
-    return sim_plugin_tape_exchange_mark(port->options.tape, SIM_TAPE_FLUSH_WAIT);
+    return sim_observe_mark(port->options.tape, SIM_TAPE_FLUSH_WAIT, true);
 }
 
 bool sim_flush_is_scheduled(const struct wg_exporter_ctx *ctx) {

@@ -5,7 +5,7 @@
 #include "sim/exporter_host/clock/follow.h"
 #include "sim/exporter_host/clock/move.h"
 #include "sim/exporter_host/clock/native_threads.h"
-#include "sim/exporter_host/isolation/plugin_tape.h"
+#include "sim/exporter_host/isolation/observe.h"
 #include "sim/exporter_host/plugin_internal.h"
 #include "sim/exporter_host/sink_access/plugin_proxy.h"
 #include "sim/os/real_time.h"
@@ -100,21 +100,26 @@ static bool run_round(struct sim_plugin_port *port, bool may_wait) {
 
 /* A refusal is recorded too. If no call comes between two waits, a replay would otherwise give the
  * first one the rounds of the second. */
-static bool exchange_round(struct sim_plugin_tape *tape, bool has_run) {
-    bool replays = sim_plugin_tape_replays(tape);
-    if ((replays || !has_run) && sim_plugin_tape_exchange_mark(tape, SIM_TAPE_NO_LIBRARY_TIMERS)) {
-        return false;
-    }
-    return sim_plugin_tape_exchange_mark(tape, SIM_TAPE_LIBRARY_TIMERS);
+static bool observe_round(struct sim_plugin_port *port, sim_measure *refusal) {
+    struct sim_plugin_tape *tape = port->options.tape;
+    return !sim_is_present(sim_observe(tape, SIM_TAPE_NO_LIBRARY_TIMERS, refusal, port)) &&
+           sim_observe_mark(tape, SIM_TAPE_LIBRARY_TIMERS, true);
 }
 
-bool sim_library_timers_run(struct sim_plugin_port *port) {
-    struct sim_plugin_tape *tape = port->options.tape;
-    bool has_run = !sim_plugin_tape_replays(tape) && run_round(port, true);
+static text_view try_round(void *self) {
+    struct sim_plugin_port *port = self;
+    bool has_run = run_round(port, true);
     port->jumps.has_late_request |=
         has_run && !sim_threads_have_native(port) && sim_threads_have_request(port);
-    return exchange_round(tape, has_run);
+    return has_run ? SIM_ABSENT : text_of("");
 }
+
+static text_view count_virtual_rounds(void *self) {
+    const struct sim_plugin_port *port = self;
+    return port->jumps.virtual_rounds <= VIRTUAL_ROUNDS * DISTANT_FACTOR ? SIM_ABSENT : text_of("");
+}
+
+bool sim_library_timers_run(struct sim_plugin_port *port) { return observe_round(port, try_round); }
 
 /* The time to the next deadline, if virtual time alone will bring it; otherwise 0. */
 static wg_time time_to_follow(struct sim_plugin_port *port) {
@@ -142,7 +147,7 @@ bool sim_library_timers_await(struct sim_plugin_port *port) {
     bool may_be_back_off = jumps->faults + jumps->file_errors > 0;
     bool may_be_flush = left > DISTANT && left <= SIM_LONGEST_FLUSH && !may_be_back_off;
     jumps->virtual_rounds += may_be_flush ? 1 : DISTANT_FACTOR;
-    return exchange_round(tape, jumps->virtual_rounds <= VIRTUAL_ROUNDS * DISTANT_FACTOR);
+    return observe_round(port, count_virtual_rounds);
 }
 
 bool sim_library_timers_hurry(struct sim_plugin_port *port) {

@@ -6,7 +6,7 @@
 #include "sim/exporter_host/black_box.h"
 #include "sim/exporter_host/clock/native_stacks.h"
 #include "sim/exporter_host/clock/sleepers.h"
-#include "sim/exporter_host/isolation/plugin_tape.h"
+#include "sim/exporter_host/isolation/observe.h"
 #include "sim/exporter_host/plugin_internal.h"
 #include "sim/exporter_host/sink_access/reach_guard.h"
 #include "sim/os/files.h"
@@ -368,23 +368,25 @@ struct sim_stack_summary sim_waiter_stack(struct sim_plugin_port *port, struct s
     return is_native ? native : summarise(stack);
 }
 
+struct stack_request {
+    struct sim_plugin_port *port;
+    struct sim_waiter waiter;
+    struct sim_stack_summary summary;
+};
+
+static text_view measure_stack(void *self) {
+    struct stack_request *request = self;
+    request->summary = sim_waiter_stack(request->port, request->waiter);
+    return text_of(request->summary.text);
+}
+
 struct sim_stack_summary sim_waiter_evidence(struct sim_plugin_port *port,
                                              struct sim_waiter waiter) {
-    struct sim_plugin_tape *tape = port->options.tape;
-    struct sim_stack_summary summary = {""};
-    enum sim_tape_kind kind;
-    const uint8_t *bytes;
-    size_t len;
-    if (sim_plugin_tape_replays(tape)) {
-        if (sim_plugin_tape_next_is(tape, SIM_TAPE_STACK) &&
-            sim_plugin_tape_take(tape, &kind, &bytes, &len) && len < sizeof summary.text) {
-            memcpy(summary.text, bytes, len);
-        }
-    } else if (waiter.clock != NULL) {
-        summary = sim_waiter_stack(port, waiter);
-        sim_plugin_tape_put(tape, SIM_TAPE_STACK, summary.text, strlen(summary.text));
-    }
-    return summary;
+    struct stack_request request = {port, waiter, {""}};
+    text_view entry = sim_observe(port->options.tape, SIM_TAPE_STACK,
+                                  waiter.clock != NULL ? measure_stack : nullptr, &request);
+    sim_entry_to_prefix(entry, request.summary.text, sizeof request.summary.text);
+    return request.summary;
 }
 
 /* The watchdog need not wait for its limit in real time. */

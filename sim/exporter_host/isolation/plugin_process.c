@@ -18,6 +18,7 @@
 #include "sim/exporter_host/clock/waiter.h"
 #include "sim/exporter_host/evidence/native_report.h"
 #include "sim/exporter_host/evidence/printed.h"
+#include "sim/exporter_host/isolation/observe.h"
 #include "sim/exporter_host/plugin_internal.h"
 #include "sim/exporter_host/sink_access/reach_guard.h"
 #include "sim/os/child_process.h"
@@ -163,9 +164,9 @@ static void take_recorded(struct sim_plugin_process *process) {
     enum sim_tape_kind kind;
     const uint8_t *bytes;
     size_t len;
-    if (sim_plugin_tape_next_is(process->port->tape, SIM_TAPE_EVIDENCE) &&
-        sim_plugin_tape_take(process->port->tape, &kind, &bytes, &len)) {
-        fwrite(bytes, 1, len, stderr);
+    text_view report = sim_observe(process->port->tape, SIM_TAPE_EVIDENCE, nullptr, nullptr);
+    if (sim_is_present(report)) {
+        fwrite(report.ptr, 1, report.len, stderr);
     }
     if (process->is_astray ||
         !sim_plugin_tape_take(process->port->tape, &kind, &bytes, &len) ||

@@ -5,6 +5,7 @@
 
 #include "exporters/loader/launch.h"
 #include "sim/base/memory.h"
+#include "sim/exporter_host/isolation/observe.h"
 #include "sim/exporter_host/isolation/program_actions.h"
 #include "sim/exporter_host/isolation/program_memory.h"
 #include "sim/exporter_host/isolation/program_pool.h"
@@ -121,19 +122,8 @@ static int32_t conclude(struct instance *instance, const struct stdio_answer *an
 
 /* Whether the hook for Python has made its clocks virtual. */
 static bool has_hooked_clocks(const struct instance *instance) {
-    struct sim_plugin_tape *tape = instance->programs->port->tape;
-    enum sim_tape_kind kind;
-    const uint8_t *bytes;
-    size_t len;
-    if (sim_plugin_tape_replays(tape)) {
-        return sim_plugin_tape_next_is(tape, SIM_TAPE_CLOCK) &&
-               sim_plugin_tape_take(tape, &kind, &bytes, &len);
-    }
-    bool is_hooked = sim_side_channel_has_clock(instance->process->talk.pipe.side);
-    if (is_hooked) {
-        sim_plugin_tape_put(tape, SIM_TAPE_CLOCK, "", 0);
-    }
-    return is_hooked;
+    return sim_observe_mark(instance->programs->port->tape, SIM_TAPE_CLOCK,
+                            sim_side_channel_has_clock(instance->process->talk.pipe.side));
 }
 
 static void take_features(struct instance *instance, uint32_t features) {

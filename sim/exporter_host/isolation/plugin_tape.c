@@ -163,7 +163,7 @@ void sim_plugin_tape_put(struct sim_plugin_tape *tape, enum sim_tape_kind kind, 
     bool has_text = len > 0 && kind != SIM_TAPE_CONTENTS && kind != SIM_TAPE_DEATH &&
                     kind != SIM_TAPE_FILES && kind != SIM_TAPE_PROXY && kind != SIM_TAPE_OUTAGE &&
                     kind != SIM_TAPE_BACK_OFF;
-    if (tape == NULL || tape->is_paused) {
+    if (tape == NULL || tape->is_paused || tape->replays) {
         return;
     }
     if (has_text && sim_secrets_count(tape->secrets) > 0) {
@@ -252,14 +252,4 @@ bool sim_plugin_tape_ends_in_death(const char *path) {
     }
     sim_plugin_tape_free(tape);
     return kind == SIM_TAPE_DEATH;
-}
-
-bool sim_plugin_tape_exchange_mark(struct sim_plugin_tape *tape, enum sim_tape_kind mark) {
-    const uint8_t *bytes;
-    size_t len;
-    if (!sim_plugin_tape_replays(tape)) {
-        sim_plugin_tape_put(tape, mark, "", 0);
-        return true;
-    }
-    return sim_plugin_tape_next_is(tape, mark) && sim_plugin_tape_take(tape, &mark, &bytes, &len);
 }

@@ -21,6 +21,7 @@ uint32_t sim_plugin_tape_release(const char *path);
 void sim_plugin_tape_free(struct sim_plugin_tape *tape);
 /* They are masked in the file, and restored in a replay as far as they are known there. */
 void sim_plugin_tape_set_secrets(struct sim_plugin_tape *tape, const struct sim_secrets *secrets);
+/* Only for what a replay must not set up, such as a process or a port; see observe.h. */
 bool sim_plugin_tape_replays(const struct sim_plugin_tape *tape);
 /* Whether the recorded run had no trial start. Its programs may have served other runs before, so
  * their calls are not numbered from 1. Accepts NULL. */
@@ -73,10 +74,9 @@ enum sim_tape_kind {
     SIM_TAPE_RETRY_PAUSE         /* a thread's own back-off has followed its failures */
 };
 
+/* Does nothing in a replay, or without a tape. */
 void sim_plugin_tape_put(struct sim_plugin_tape *tape, enum sim_tape_kind kind, const void *bytes,
                          size_t len);
-/* Records an empty entry. In a replay, takes it, or returns false if it is not the next one. */
-bool sim_plugin_tape_exchange_mark(struct sim_plugin_tape *tape, enum sim_tape_kind mark);
 /* All that was put so far is in the file, whatever comes now. */
 void sim_plugin_tape_flush(struct sim_plugin_tape *tape);
 bool sim_plugin_tape_next_is(struct sim_plugin_tape *tape, enum sim_tape_kind kind);

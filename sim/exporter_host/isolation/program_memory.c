@@ -1,6 +1,7 @@
 /* See program_memory.h. Samples are recorded, so that a replay has the same verdict. */
 #include "sim/exporter_host/isolation/program_memory.h"
 
+#include "sim/exporter_host/isolation/observe.h"
 #include "sim/exporter_host/plugin_internal.h"
 #include "sim/os/real_time.h"
 
@@ -24,20 +25,23 @@ static struct sim_memory_sample measure(const struct sim_program_pipe *pipe) {
     return sample;
 }
 
+struct sampling {
+    const struct sim_program_pipe *pipe;
+    struct sim_memory_sample sample;
+};
+
+static text_view take_sample(void *self) {
+    struct sampling *sampling = self;
+    sampling->sample = measure(sampling->pipe);
+    return SIM_BYTES_OF(sampling->sample);
+}
+
 struct sim_memory_sample sim_program_memory_measure(const struct sim_program_pipe *pipe) {
+    struct sampling own = {pipe, {.bytes = -1}};
     struct sim_plugin_tape *tape = pipe->caller->port->options.tape;
-    struct sim_memory_sample sample = {.bytes = -1};
-    enum sim_tape_kind kind;
-    const uint8_t *bytes;
-    size_t len;
-    if (!sim_plugin_tape_replays(tape)) {
-        sample = measure(pipe);
-        sim_plugin_tape_put(tape, SIM_TAPE_MEMORY, &sample, sizeof sample);
-    } else if (sim_plugin_tape_next_is(tape, SIM_TAPE_MEMORY) &&
-               sim_plugin_tape_take(tape, &kind, &bytes, &len) && len == sizeof sample) {
-        memcpy(&sample, bytes, len);
-    }
-    return sample;
+    sim_entry_to_value(sim_observe(tape, SIM_TAPE_MEMORY, take_sample, &own), &own.sample,
+                       sizeof own.sample);
+    return own.sample;
 }
 
 void sim_program_memory_check(struct sim_program_memory *memory, struct wg_exporter_ctx *ctx,

@@ -6,7 +6,7 @@
 
 #include "sim/exporter_host/clock/move.h"
 #include "sim/exporter_host/clock/waiter.h"
-#include "sim/exporter_host/isolation/plugin_tape.h"
+#include "sim/exporter_host/isolation/observe.h"
 #include "sim/exporter_host/plugin_internal.h"
 #include "sim/os/real_time.h"
 
@@ -37,17 +37,27 @@ static bool has_network_client(const struct sim_plugin_port *port) {
     return port->outage.clocks.attempts > 0;
 }
 
-static bool end_outage(struct sim_plugin_port *port, wg_time now) {
-    struct sim_plugin_tape *tape = port->options.tape;
-    if (!sim_plugin_tape_replays(tape) && has_network_client(port)) {
+struct outage_end {
+    struct sim_plugin_port *port;
+    wg_time now;
+};
+
+static text_view overtake(void *self) {
+    const struct outage_end *end = self;
+    struct sim_plugin_port *port = end->port;
+    if (has_network_client(port)) {
         if (!sim_move_is_possible(port, true)) {
-            return false;
+            return SIM_ABSENT;
         }
         port->outage.overtaken += sim_move_clocks(
-            port, (struct sim_move){.purpose = SIM_MOVE_OVERTAKE, .most = lag_at(port, now)});
+            port, (struct sim_move){.purpose = SIM_MOVE_OVERTAKE, .most = lag_at(port, end->now)});
     }
-    return !port->outage.counters.was_too_slow &&
-           sim_plugin_tape_exchange_mark(tape, SIM_TAPE_OUTAGE_TIMED);
+    return port->outage.counters.was_too_slow ? SIM_ABSENT : text_of("");
+}
+
+static bool end_outage(struct sim_plugin_port *port, wg_time now) {
+    return sim_is_present(sim_observe(port->options.tape, SIM_TAPE_OUTAGE_TIMED, overtake,
+                                      &(struct outage_end){port, now}));
 }
 
 void sim_outage_set_down(struct sim_plugin_port *port, bool is_down, wg_time now) {

@@ -1,7 +1,7 @@
 /* Records what the outage checks observe in real time, and repeats it in a replay (outage.h). */
 #include "sim/exporter_host/outage/outage.h"
 
-#include "sim/exporter_host/isolation/plugin_tape.h"
+#include "sim/exporter_host/isolation/observe.h"
 #include "sim/exporter_host/plugin_internal.h"
 
 #include <string.h>
@@ -35,16 +35,11 @@ void sim_outage_apply(struct wg_exporter_ctx *ctx, const struct sim_outage_note 
 }
 
 bool sim_outage_replay_next(struct wg_exporter_ctx *ctx) {
-    struct sim_plugin_tape *tape = ctx->port->options.tape;
     struct sim_outage_note note = {0};
-    enum sim_tape_kind kind;
-    const uint8_t *bytes;
-    size_t len;
-    if (!sim_plugin_tape_next_is(tape, SIM_TAPE_OUTAGE) ||
-        !sim_plugin_tape_take(tape, &kind, &bytes, &len) || len >= sizeof note) {
+    text_view entry = sim_observe(ctx->port->options.tape, SIM_TAPE_OUTAGE, nullptr, nullptr);
+    if (!sim_entry_to_prefix(entry, &note, sizeof note)) {
         return false;
     }
-    memcpy(&note, bytes, len);
     apply(ctx, &note);
     return true;
 }

@@ -2,7 +2,7 @@
 #include "sim/exporter_host/outage/retry_pace.h"
 
 #include "reports/phrase.h"
-#include "sim/exporter_host/isolation/plugin_tape.h"
+#include "sim/exporter_host/isolation/observe.h"
 #include "sim/exporter_host/plugin_internal.h"
 #include "sim/os/real_time.h"
 
@@ -32,7 +32,7 @@ static struct sim_retry_pace *pace_of(const struct wg_exporter_ctx *ctx) {
 }
 
 static bool is_from_recording(const struct wg_exporter_ctx *ctx) {
-    return ctx->process != nullptr && sim_plugin_tape_replays(ctx->port->options.tape);
+    return sim_plugin_tape_replays(sim_tape_of(ctx));
 }
 
 /* --- measuring -------------------------------------------------------------------------------- */
@@ -185,15 +185,10 @@ static void publish(struct wg_exporter_ctx *ctx, const struct recorded_pace *ent
 }
 
 static void replay_pace(struct wg_exporter_ctx *ctx) {
-    struct sim_plugin_tape *tape = ctx->port->options.tape;
     struct recorded_pace entry = {};
-    enum sim_tape_kind kind;
-    const uint8_t *bytes;
-    size_t len;
-    if (sim_plugin_tape_next_is(tape, SIM_TAPE_RETRY_PACE) &&
-        sim_plugin_tape_take(tape, &kind, &bytes, &len) &&
-        len < offsetof(struct recorded_pace, finding) + sizeof entry.finding) {
-        memcpy(&entry, bytes, len);
+    if (sim_entry_to_prefix(sim_observe(sim_tape_of(ctx), SIM_TAPE_RETRY_PACE, nullptr, nullptr),
+                            &entry,
+                            offsetof(struct recorded_pace, finding) + sizeof entry.finding)) {
         publish(ctx, &entry);
     }
 }
@@ -205,8 +200,7 @@ static void record_pace(struct wg_exporter_ctx *ctx, struct sim_retry_figures fi
     }
     struct recorded_pace entry = {figures, pace->breach, ""};
     memcpy(entry.finding, pace->finding, sizeof entry.finding);
-    sim_plugin_tape_put(ctx->process != nullptr ? ctx->port->options.tape : nullptr,
-                        SIM_TAPE_RETRY_PACE, &entry,
+    sim_plugin_tape_put(sim_tape_of(ctx), SIM_TAPE_RETRY_PACE, &entry,
                         offsetof(struct recorded_pace, finding) + strlen(entry.finding));
     pace->breach = 0;
     pace->finding[0] = '\0';

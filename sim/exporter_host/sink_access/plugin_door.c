@@ -9,7 +9,7 @@
 #include "sim/base/references.h"
 #include "sim/base/text.h"
 #include "sim/exporter_host/clock/behind.h"
-#include "sim/exporter_host/isolation/plugin_tape.h"
+#include "sim/exporter_host/isolation/observe.h"
 #include "sim/exporter_host/plugin_internal.h"
 #include "sim/exporter_host/sink_access/plugin_http.h"
 #include "sim/exporter_host/sink_access/stopped_server.h"
@@ -188,18 +188,16 @@ static void serve_live(struct wg_exporter_ctx *ctx, struct http_door *server) {
 static bool serve_recorded_request(struct wg_exporter_ctx *ctx, struct sim_plugin_tape *tape) {
     struct wg_exporter_http_response response = {.struct_size = sizeof response};
     struct wg_exporter_http_request request;
-    enum sim_tape_kind kind;
-    const uint8_t *bytes;
-    size_t len;
-    bool has_left = sim_plugin_tape_next_is(tape, SIM_TAPE_ABANDONED_REQUEST);
-    if (!(has_left || sim_plugin_tape_next_is(tape, SIM_TAPE_REQUEST)) ||
-        !sim_plugin_tape_take(tape, &kind, &bytes, &len)) {
+    text_view entry = sim_observe(tape, SIM_TAPE_ABANDONED_REQUEST, nullptr, nullptr);
+    bool has_left = sim_is_present(entry);
+    entry = has_left ? entry : sim_observe(tape, SIM_TAPE_REQUEST, nullptr, nullptr);
+    if (!sim_is_present(entry)) {
         return false;
     }
     struct text *last = &sim_door_of(ctx)->last_request;
-    if (len > 0) {
+    if (entry.len > 0) {
         last->len = 0;
-        text_put(last, (text_view){(const char *)bytes, len});
+        text_put(last, entry);
     }
     if (!wg_unpack_request(text_all(last), &request)) {
         return false;
@@ -210,7 +208,7 @@ static bool serve_recorded_request(struct wg_exporter_ctx *ctx, struct sim_plugi
 }
 
 static bool serve_recorded_refusal(struct wg_exporter_ctx *ctx, struct sim_plugin_tape *tape) {
-    bool is_next = sim_plugin_tape_exchange_mark(tape, SIM_TAPE_REFUSED_CONNECTION);
+    bool is_next = sim_observe_mark(tape, SIM_TAPE_REFUSED_CONNECTION, false);
     if (is_next) {
         sim_plugin_http_report_refusal(ctx);
     }

@@ -4,6 +4,7 @@
 #include "sim/base/memory.h"
 #include "sim/base/references.h"
 #include "sim/exporter_host/clock/library_timers.h"
+#include "sim/exporter_host/isolation/observe.h"
 #include "sim/exporter_host/sink_access/database_guard.h"
 #include "sim/os/secrets/environment.h"
 #include "sim/sinks/database/database.h"
@@ -33,21 +34,11 @@ static const struct sim_plugin_exporter *options_of(const struct sim_plugin_prox
     return &proxy->port->options.exporters[proxy->exporter];
 }
 
+static text_view bytes_of_note(void *note) { return SIM_BYTES_OF(*(struct sim_proxy_note *)note); }
+
 bool sim_proxy_exchange_note(struct sim_plugin_port *port, struct sim_proxy_note *note) {
-    struct sim_plugin_tape *tape = port->options.tape;
-    enum sim_tape_kind kind;
-    const uint8_t *bytes;
-    size_t len;
-    if (!sim_plugin_tape_replays(tape)) {
-        sim_plugin_tape_put(tape, SIM_TAPE_PROXY, note, sizeof *note);
-        return true;
-    }
-    if (!sim_plugin_tape_next_is(tape, SIM_TAPE_PROXY) ||
-        !sim_plugin_tape_take(tape, &kind, &bytes, &len) || len != sizeof *note) {
-        return false;
-    }
-    memcpy(note, bytes, len);
-    return true;
+    return sim_entry_to_value(sim_observe(port->options.tape, SIM_TAPE_PROXY, bytes_of_note, note),
+                              note, sizeof *note);
 }
 
 /* --- starting --------------------------------------------------------------------------------- */

@@ -1,6 +1,7 @@
 /* What exporters with storage of their own have stored, as facts: after each death of their
  * process, and at the end of the run. A replayed run takes it from its tape. */
 #include "sim/base/memory.h"
+#include "sim/exporter_host/isolation/observe.h"
 #include "sim/exporter_host/plugin_internal.h"
 #include "sim/exporter_host/sink_access/crash_contents.h"
 #include "sim/exporter_host/sink_access/database_rewind.h"
@@ -78,20 +79,15 @@ static bool read_contents(struct sim_plugin_port *port, uint32_t index, bool is_
         }
         return good;
     }
-    enum sim_tape_kind kind;
-    const uint8_t *bytes;
-    size_t len;
-    if (!sim_plugin_tape_take(tape, &kind, &bytes, &len) || kind != SIM_TAPE_CONTENTS) {
+    text_view entry = sim_observe(tape, SIM_TAPE_CONTENTS, nullptr, nullptr);
+    if (!sim_is_present(entry)) {
         snprintf(message, size, SIM_TAPE_STRAY);
         return false;
     }
-    note_unlisted(port, index, len > 0 && len < sizeof **ret_list);
-    if (len == sizeof *entity_rows) {
-        memcpy(entity_rows, bytes, len);
-    }
-    *ret_list = sim_must_alloc(len + 1);
-    memcpy(*ret_list, bytes, len);
-    *ret_count = len / sizeof **ret_list;
+    note_unlisted(port, index, entry.len > 0 && entry.len < sizeof **ret_list);
+    sim_entry_to_value(entry, entity_rows, sizeof *entity_rows);
+    *ret_list = memcpy(sim_must_alloc(entry.len + 1), entry.ptr, entry.len);
+    *ret_count = entry.len / sizeof **ret_list;
     return true;
 }
 

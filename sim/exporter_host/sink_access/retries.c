@@ -1,7 +1,7 @@
 /* Lets virtual time pass between the attempts of one call (retries.h). */
 #include "sim/exporter_host/sink_access/retries.h"
 
-#include "sim/exporter_host/isolation/plugin_tape.h"
+#include "sim/exporter_host/isolation/observe.h"
 #include "sim/exporter_host/plugin_internal.h"
 
 #define FIRST_DELAY (100 * WG_MS)
@@ -38,15 +38,15 @@ void sim_retry_note_failure(struct wg_exporter_ctx *ctx) {
 }
 
 void sim_retry_note_pause(struct wg_exporter_ctx *ctx) {
-    if (ctx->retries.failures > 0 && ctx->process != nullptr) {
-        sim_plugin_tape_put(ctx->port->options.tape, SIM_TAPE_RETRY_PAUSE, "", 0);
+    if (ctx->retries.failures > 0) {
+        sim_plugin_tape_put(sim_tape_of(ctx), SIM_TAPE_RETRY_PAUSE, "", 0);
     }
     ctx->retries = (struct sim_retries){};
     ctx->proxy_call.hits = 0;
 }
 
 bool sim_retry_replay_next(struct wg_exporter_ctx *ctx) {
-    bool is_next = sim_plugin_tape_exchange_mark(ctx->port->options.tape, SIM_TAPE_RETRY_PAUSE);
+    bool is_next = sim_observe_mark(ctx->port->options.tape, SIM_TAPE_RETRY_PAUSE, false);
     if (is_next) {
         ctx->retries = (struct sim_retries){};
     }

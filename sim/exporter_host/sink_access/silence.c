@@ -7,7 +7,7 @@
 #include "sim/exporter_host/sink_access/silence.h"
 
 #include "sim/exporter_host/clock/waiter.h"
-#include "sim/exporter_host/isolation/plugin_tape.h"
+#include "sim/exporter_host/isolation/observe.h"
 #include "sim/exporter_host/plugin_internal.h"
 #include "sim/os/http_door.h"
 
@@ -73,16 +73,11 @@ static void report(struct wg_exporter_ctx *ctx, bool has_headers) {
 }
 
 bool sim_silence_replay_next(struct wg_exporter_ctx *ctx) {
-    struct sim_plugin_tape *tape = ctx->port->options.tape;
-    enum sim_tape_kind kind;
-    const uint8_t *bytes;
-    size_t len;
-    if (!sim_plugin_tape_next_is(tape, SIM_TAPE_NO_TIMEOUT) ||
-        !sim_plugin_tape_take(tape, &kind, &bytes, &len)) {
-        return false;
+    text_view entry = sim_observe(ctx->port->options.tape, SIM_TAPE_NO_TIMEOUT, nullptr, nullptr);
+    if (sim_is_present(entry)) {
+        report(ctx, entry.len > 0);
     }
-    report(ctx, len > 0);
-    return true;
+    return sim_is_present(entry);
 }
 
 static void end(struct sim_plugin_door *door) {

@@ -1,6 +1,7 @@
 /* See sink_operations.h. */
 #include "sim/exporter_host/sink_access/sink_operations.h"
 
+#include "sim/exporter_host/isolation/observe.h"
 #include "sim/exporter_host/plugin_internal.h"
 #include "sim/exporter_host/sequence.h"
 #include "waggle/base/hash.h"
@@ -17,7 +18,7 @@ struct recorded {
 static void record(const struct wg_exporter_ctx *ctx, enum sim_tape_kind kind, uint32_t number,
                    const char *description) {
     struct sim_plugin_tape *tape = ctx->port->options.tape;
-    if (tape != NULL && !sim_plugin_tape_replays(tape)) {
+    if (tape != NULL) {
         struct recorded entry = {.number = number};
         snprintf(entry.description, sizeof entry.description, "%s", description);
         sim_plugin_tape_put(tape, kind, &entry, sizeof number + strlen(entry.description));
@@ -53,7 +54,7 @@ static void hold(struct wg_exporter_ctx *ctx) {
 
 /* Version 0.2.0 never held a call there, and its recordings must replay as they ran. */
 static bool exchange_hold(struct sim_plugin_tape *tape) {
-    return sim_plugin_tape_exchange_mark(tape, SIM_TAPE_HOLD);
+    return sim_observe_mark(tape, SIM_TAPE_HOLD, true);
 }
 
 void sim_sink_acknowledgement(struct wg_exporter_ctx *ctx, int64_t position) {
@@ -153,16 +154,13 @@ const uint64_t *sim_sink_fault_hits(struct wg_exporter_ctx *ctx, uint32_t fault_
 bool sim_sink_replay_next(struct wg_exporter_ctx *ctx) {
     struct sim_plugin_tape *tape = ctx->port->options.tape;
     struct recorded entry = {0};
-    enum sim_tape_kind kind;
-    const uint8_t *bytes;
-    size_t len;
-    if ((!sim_plugin_tape_next_is(tape, SIM_TAPE_OPERATION) &&
-         !sim_plugin_tape_next_is(tape, SIM_TAPE_HIT)) ||
-        !sim_plugin_tape_take(tape, &kind, &bytes, &len) || len >= sizeof entry) {
+    text_view bytes = sim_observe(tape, SIM_TAPE_HIT, nullptr, nullptr);
+    bool is_hit = sim_is_present(bytes);
+    bytes = is_hit ? bytes : sim_observe(tape, SIM_TAPE_OPERATION, nullptr, nullptr);
+    if (!sim_entry_to_prefix(bytes, &entry, sizeof entry)) {
         return false;
     }
-    memcpy(&entry, bytes, len);
-    if (kind == SIM_TAPE_HIT) {
+    if (is_hit) {
         sim_sink_fault_hits(ctx, entry.number);
     } else if (entry.number < SIM_TRIGGER_COUNT) {
         sim_sink_operation(ctx, entry.number, entry.description);

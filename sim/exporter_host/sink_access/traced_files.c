@@ -4,6 +4,7 @@
  * it. Any other one, such as that of a background thread on another broker, goes ahead at once: its
  * thread may hold a lock that the awaited call needs. The crash model sees all of them. */
 #include "sim/base/memory.h"
+#include "sim/exporter_host/isolation/observe.h"
 #include "sim/exporter_host/isolation/program_pool.h"
 #include "sim/exporter_host/plugin_internal.h"
 #include "sim/exporter_host/sink_access/database_guard.h"
@@ -351,28 +352,26 @@ void sim_traced_files_adopt(struct sim_traced_files *files, pid_t pid, const voi
 
 /* --- power loss ------------------------------------------------------------------------------- */
 
+static text_view complete_report(void *self) {
+    struct sim_traced_files *files = self;
+    struct sim_files_report *report = &files->report;
+    report->power_failures = files->power_failures;
+    report->operations = files->tracer.stops;
+    report->is_refused = files->tracer.is_refused;
+    report->has_mapping = files->tracer.has_mapping;
+    report->has_async_io = files->tracer.has_async_io;
+    report->swaps_outside = files->tracer.swaps_outside;
+    return SIM_BYTES_OF(*report);
+}
+
 const struct sim_files_report *sim_plugin_port_files(struct sim_plugin_port *port) {
     struct sim_traced_files *files = port->options.files;
-    struct sim_plugin_tape *tape = port->options.tape;
-    enum sim_tape_kind kind;
-    const uint8_t *bytes;
-    size_t len;
     if (files == NULL || !files->has_files) {
         return NULL;
     }
-    struct sim_files_report *report = &files->report;
-    if (!sim_plugin_tape_replays(tape)) {
-        report->operations = files->tracer.stops;
-        report->is_refused = files->tracer.is_refused;
-        report->has_mapping = files->tracer.has_mapping;
-        report->has_async_io = files->tracer.has_async_io;
-        report->swaps_outside = files->tracer.swaps_outside;
-        sim_plugin_tape_put(tape, SIM_TAPE_FILES, report, sizeof *report);
-    } else if (sim_plugin_tape_next_is(tape, SIM_TAPE_FILES) && /* older recordings have none */
-               sim_plugin_tape_take(tape, &kind, &bytes, &len) && len == sizeof *report) {
-        memcpy(report, bytes, len);
-    }
-    return report;
+    sim_entry_to_value(sim_observe(port->options.tape, SIM_TAPE_FILES, complete_report, files),
+                       &files->report, sizeof files->report);
+    return &files->report;
 }
 
 /* The number of operations is mixed in, so that one seed gives different outcomes for power losses
@@ -447,7 +446,7 @@ void sim_plugin_port_power_loss(struct sim_plugin_port *port, wg_node_id node, w
     }
     uint32_t before = files->report.power_losses;
     struct sim_crash crash = draw_crash(files);
-    files->report.power_failures += !sim_plugin_tape_replays(port->options.tape);
+    files->power_failures++;
     if (files->is_live) {
         roll_back(files, crash, now);
     }

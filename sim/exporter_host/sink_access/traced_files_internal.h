@@ -21,6 +21,7 @@ struct sim_traced_files {
     struct sim_held_stop *held;
     struct sim_files_report report;
     enum sim_power_loss power_loss;
+    uint32_t power_failures; /* for the report */
     bool has_stream;
     struct sim_stream stream;
     wg_time failed_at;  /* the last power failure, */

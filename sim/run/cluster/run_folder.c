@@ -78,10 +78,8 @@ static bool open_tape(struct sim_run_folder *folder, const struct sim_run_option
     const char *file = answers != NULL ? answers : output_dir != NULL ? path : run->record_path;
     folder->tape = sim_plugin_tape_new(file, answers != NULL, seed, message, size);
     const int64_t *present_ms = &run->scenario->cluster.present_ms;
-    if (answers == NULL) {
-        sim_plugin_tape_put(folder->tape, SIM_TAPE_DATE, present_ms, sizeof *present_ms);
-    }
-    if (run->is_validated && answers == NULL) {
+    sim_plugin_tape_put(folder->tape, SIM_TAPE_DATE, present_ms, sizeof *present_ms);
+    if (run->is_validated) {
         sim_plugin_tape_put(folder->tape, SIM_TAPE_ABRIDGED, "", 0);
     }
     if (folder->tape != NULL && file == path) {

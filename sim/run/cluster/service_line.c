@@ -6,7 +6,7 @@
 #include "sim/run/cluster/service_line.h"
 
 #include "sim/base/text.h"
-#include "sim/exporter_host/isolation/plugin_tape.h"
+#include "sim/exporter_host/isolation/observe.h"
 #include "sim/exporter_host/sequence.h"
 #include "sim/storage_checks/storage_checks.h"
 #include "sim/judges/controller.h"
@@ -51,12 +51,11 @@ static void record(struct sim_plugin_tape *tape, uint64_t request,
 
 static bool replay(struct sim_plugin_tape *tape, uint64_t request,
                    struct sim_http_response *ret_response) {
-    enum sim_tape_kind kind;
-    const uint8_t *bytes;
-    size_t len;
+    text_view entry = sim_observe(tape, SIM_TAPE_RESPONSE, nullptr, nullptr);
+    const char *bytes = entry.ptr;
+    size_t len = entry.len;
     struct recorded head;
-    bool fits = sim_plugin_tape_take(tape, &kind, &bytes, &len) && kind == SIM_TAPE_RESPONSE &&
-                len >= sizeof head;
+    bool fits = len >= sizeof head;
     if (fits) {
         memcpy(&head, bytes, sizeof head);
     }

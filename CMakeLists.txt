@@ -117,7 +117,6 @@ if(PROJECT_IS_TOP_LEVEL)
     list(FILTER MSGPACK_INCLUDE_DIRS INCLUDE REGEX "^/")
     set_property(TARGET PkgConfig::MSGPACK PROPERTY INTERFACE_INCLUDE_DIRECTORIES ${MSGPACK_INCLUDE_DIRS})
   endif()
-  pkg_check_modules(SQLITE IMPORTED_TARGET sqlite3) # an example exporter stores in it
 endif()
 
 # wg_optimize(target [OPTIMIZE 2|1|g|0] [BUSY_IN_TESTS])

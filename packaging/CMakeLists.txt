@@ -75,8 +75,6 @@ foreach(language python javascript go)
 endforeach()
 install(DIRECTORY ${top}/exporters/java-host DESTINATION ${CMAKE_INSTALL_DATADIR}/waggle
         USE_SOURCE_PERMISSIONS PATTERN target EXCLUDE)
-install(FILES ${top}/exporters/sqlite/exporter.c ${top}/exporters/sqlite/scenario.yaml
-        DESTINATION ${CMAKE_INSTALL_DATADIR}/waggle/sqlite)
 install(DIRECTORY ${top}/scenarios sample-backup DESTINATION ${CMAKE_INSTALL_DATADIR}/waggle)
 install(DIRECTORY sweeps DESTINATION ${CMAKE_INSTALL_DATADIR}/waggle USE_SOURCE_PERMISSIONS)
 install(FILES ${top}/README.md ${top}/CHANGELOG.md ${top}/CONTRIBUTING.md ${top}/LICENSE copyright

@@ -31,12 +31,10 @@ def compile_plugin(compiler: str, source: str, plugin: Path, *flags: str) -> str
 
 
 def c_sqlite(out: Path) -> list[str]:
-    require("sqlite3")
-    plugin = compile_plugin("cc", "exporters/sqlite/exporter.c", out / "libsqlite.so", "-lsqlite3")
-    rows = 'sqlite3 -separator " " "$db" "SELECT partition, position FROM records"'
-    args = '{ folder: "${run.folder}", bulk: 50 }'
-    listing = f'for db in "${{run.folder}}"/*.db; do {rows}; done'
-    return [plugin, "--args", args, "--contents", listing]
+    folder = "exporters/template/c-sqlite"
+    plugin = compile_plugin("cc", f"{folder}/exporter.c", out / "libsqlite.so", "-lsqlite3")
+    sink = ["--database", "sqlite", "--schema", str(ROOT / folder / "schema.sql")]
+    return [plugin, "--args", '{ database: "${sink.database}", batch: 50 }', *sink]
 
 
 def python_sqlite(_out: Path) -> list[str]:
@@ -102,13 +100,6 @@ def plugin_of(out: Path, source: str, *flags: str) -> str:
     return compile_plugin(compiler, source, out / (source.replace("/", "-") + ".so"), *flags)
 
 
-def sqlite_example(out: Path) -> list[str]:
-    rows = 'sqlite3 -separator " " "$db" "SELECT partition, position FROM records"'
-    words = [plugin_of(out, "exporters/sqlite/exporter.c", "-lsqlite3")]
-    words += ["--args", '{ folder: "${run.folder}", bulk: 200 }']
-    return [*words, "--contents", f'for db in "${{run.folder}}"/*.db; do {rows}; done']
-
-
 TEMPLATE = "exporters/template"
 # These need no server, and are only fuzzed.
 SMALL: dict[str, Callable[[Path], list[str]]] = {
@@ -117,7 +108,6 @@ SMALL: dict[str, Callable[[Path], list[str]]] = {
     "template-c": lambda out: [plugin_of(out, f"{TEMPLATE}/exporter.c"), "--args", "batch: 10"],
     "template-cpp": lambda out: [plugin_of(out, f"{TEMPLATE}/exporter.cpp")],
     "template-py": lambda _: ["python3", str(ROOT / TEMPLATE / "python/exporter.py")],
-    "sqlite": sqlite_example,
     "skips": lambda out: [plugin_of(out, "tests/own-storage/jobs_only.c")],
     "metadata": lambda out: [plugin_of(out, "tests/kit/buggy.c"), "--args", "bug: none"],
     "pending": lambda _: ["faulty", "--args", "{ mode: pending, delay: 5ms }"],

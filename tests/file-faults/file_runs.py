@@ -8,12 +8,12 @@ import unittest
 from pathlib import Path
 
 import built
+import sqlite_template
 from commands import execute, write_scenario
 
 HERE = Path(__file__).resolve().parent
 WAGGLE = str(built.WAGGLE)
 WITHOUT_PTRACE = str(built.file("tests/file-faults/without_ptrace"))
-SQLITE_EXPORTER = str(built.file("exporters/sqlite/libsqlite-exporter.so"))
 SCRATCH = tempfile.TemporaryDirectory()
 CAT = 'cat "${run.folder}"/*.txt'
 SELECT = 'sqlite3 -separator " " "${run.folder}/sink.db" "SELECT * FROM seen"'
@@ -60,12 +60,12 @@ def python(design, **keys):
 
 
 def sqlite_example():
-    if not Path(SQLITE_EXPORTER).is_file():
-        raise unittest.SkipTest("tool: libsqlite3-dev is missing")
-    contents = """for db in "${run.folder}"/*.db; do
-        sqlite3 -separator " " "$db" "SELECT partition, position FROM records"; done"""
-    args = {"folder": "${run.folder}", "bulk": 20}
-    return {"id": "it", "path": SQLITE_EXPORTER, "args": args, "sink": {"contents": contents}}
+    return {
+        "id": "it",
+        "path": sqlite_template.plugin(),
+        "args": sqlite_template.args(20),
+        "sink": {"contents": sqlite_template.CONTENTS},
+    }
 
 
 def scenario(exporter, faults=(), brokers=1, partitions=2, **more):

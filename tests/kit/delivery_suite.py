@@ -9,6 +9,7 @@ from pathlib import Path
 
 import commands
 import pytest
+import sqlite_template
 from bench import ROOT, built, short_scenario
 from guided_suite import NATIVE, POSTGRESQL, Guided, instrumented, output_of
 
@@ -218,8 +219,9 @@ class CorrectPlugins(Courier):
 
     def test_sqlite_does_not_fall_back_to_reading(self):
         self.save([[JOB, "restart", f"fail {kind} 0 1", "rewind"] for kind in ("denied", "error")])
-        plugin = built(ROOT / "exporters/sqlite/exporter.c", "-lsqlite3")
-        words = ("--args", 'folder: "${run.folder}"', "--replay", "lives", "--leaks", "ignore")
+        plugin = sqlite_template.plugin(sqlite_template.KEEPS_READ_ONLY_CONNECTION)
+        args = json.dumps(sqlite_template.args(100))
+        words = ("--args", args, "--replay", "lives", "--leaks", "ignore")
         self.assertEqual(commands.report("fuzz", plugin, *words, code=4)["inputs_with_failures"], 2)
 
     def test_the_summary_has_the_counts(self):

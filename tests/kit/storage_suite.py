@@ -1,18 +1,17 @@
 """Exporters with storage of their own: under the kit, in every report, and over many seeds."""
 
+import json
 import unittest
 from pathlib import Path
 
 import cases
 import commands
 import pytest
+import sqlite_template
 from bench import ROOT, built, short_scenario
+from sqlite_template import ACKNOWLEDGES_EARLY, CONTENTS
 
-ROWS = (
-    'for db in "${run.folder}"/*.db; do '
-    'sqlite3 -separator " " "$db" "SELECT partition, position FROM records"; done'
-)
-ARGS = 'folder: "${run.folder}", bulk: 200'
+ARGS = json.dumps(sqlite_template.args(200))
 KILL = "faults: [{ at: 5s, fault: broker.kill, target: { leaderOf: 1 }, for: 6s }]"
 # Each would run if the process ended in any tidy way.
 FAREWELL = r"""
@@ -30,23 +29,18 @@ __attribute__((destructor)) static void end(void) { fclose(file); }
 """
 
 
-def sqlite():
-    return built(ROOT / "exporters/sqlite/exporter.c", "-lsqlite3")
-
-
 class Storage(unittest.TestCase):
-    def failover(self, keys, args=ARGS):
-        return short_scenario(f"path: {sqlite()}, args: {{ {args} }}, {keys}", KILL, "brokers: 3")
+    def failover(self, keys, *changes):
+        plugin = sqlite_template.plugin(*changes)
+        return short_scenario(f"path: {plugin}, args: {ARGS}, {keys}", KILL, "brokers: 3")
 
     @pytest.mark.slow
     def test_the_card_finds_an_early_acknowledgement_only_where_it_can_see(self):
-        words = ["test", sqlite(), "--only", "kill-at-acknowledge", "--shrink", "off"]
-        words += ["--args"]
-        early = f"{{ {ARGS}, acks: early }}"
-        self.assertIn("sink not seen", commands.waggle(*words, early, code=4).stdout)
-        self.assertIn(
-            "ack-soundness", commands.waggle(*words, early, "--contents", ROWS, code=1).stdout
-        )
+        words = ["test", sqlite_template.plugin(ACKNOWLEDGES_EARLY), "--args", ARGS]
+        words += ["--only", "kill-at-acknowledge", "--shrink", "off"]
+        self.assertIn("sink not seen", commands.waggle(*words, code=4).stdout)
+        said = commands.waggle(*words, "--contents", CONTENTS, code=1).stdout
+        self.assertIn("ack-soundness", said)
 
     @pytest.mark.details
     def test_every_report_says_that_the_sink_is_not_seen(self):
@@ -74,14 +68,14 @@ class Storage(unittest.TestCase):
     @pytest.mark.slow
     def test_a_correct_one_passes_many_seeds_with_and_without_a_listing(self):
         seeds = 100 if cases.CAMPAIGN else 3
-        for code, keys in (0, f"sink: {{ contents: '{ROWS}' }}"), (4, "isolate: none"):
+        for code, keys in (0, f"sink: {{ contents: '{CONTENTS}' }}"), (4, "isolate: none"):
             said = commands.waggle("run", self.failover(keys), "--seeds", seeds, code=code).stdout
             self.assertIn(f"{seeds} passed, 0 failed", said)
 
     @pytest.mark.slow
     @pytest.mark.details
     def test_one_that_acknowledges_first_is_red_within_twenty(self):
-        scenario = self.failover(f"sink: {{ contents: '{ROWS}' }}", ARGS + ", acks: early")
+        scenario = self.failover(f"sink: {{ contents: '{CONTENTS}' }}", ACKNOWLEDGES_EARLY)
         said = commands.waggle(
             "run", scenario, "--seeds", "20", "--max-fail", "1", "-j1", code=1
         ).stdout

@@ -10,10 +10,10 @@ import tempfile
 import threading
 from pathlib import Path
 from typing import Any
-from unittest import SkipTest
 
 import built
 import pytest
+import sqlite_template
 from commands import execute, report, waggle, write_scenario
 
 SCENARIO = """
@@ -24,14 +24,10 @@ faults: [{{ at: 10s, fault: broker.kill, target: {{ leaderOf: 1 }}, for: 5s }}]
 """
 FOLDER = '{ folder: "${run.folder}" }'
 LIST_FOLDER = "sink: { contents: 'ls \"${run.folder}\"' }"
-LIST_SQLITE = (
-    'sink: { contents: \'for db in "${run.folder}"/*.db; do '
-    'sqlite3 -separator " " "$db" "SELECT partition, position FROM records"; done\' }'
-)
+LIST_SQLITE = f"sink: {{ contents: '{sqlite_template.CONTENTS}' }}"
 
 exporter = str(built.file("tests/own-storage/libown_storage_exporter.so"))
 jobs_only = str(built.file("tests/own-storage/libown_storage_jobs_only.so"))
-others = [str(one) for one in built.file("exporters/sqlite").glob("libsqlite-exporter.so")]
 
 
 class Server:
@@ -240,10 +236,9 @@ def test_what_is_lost_behind_a_skipped_record_is_named() -> None:
 
 @pytest.mark.slow
 def test_sqlite_passes_and_is_found_out() -> None:
-    if not others:
-        raise SkipTest("tool: SQLite is missing")
-    good = Run('{ folder: "${run.folder}", bulk: 20 }', LIST_SQLITE, path=others[0])
+    args = json.dumps(sqlite_template.args(50))
+    good = Run(args, LIST_SQLITE, sqlite_template.plugin())
     assert good.verdict() == "passed", good.result
     assert good.row()["stored"] == good.row()["accepted"], good.row()
-    bad = Run('{ folder: "${run.folder}", bulk: 50, acks: early }', LIST_SQLITE, path=others[0])
+    bad = Run(args, LIST_SQLITE, sqlite_template.plugin(sqlite_template.ACKNOWLEDGES_EARLY))
     assert bad.found() == {("ack-soundness", "plugin")}, bad.result

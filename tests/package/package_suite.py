@@ -92,13 +92,3 @@ def test_the_template_passes_and_rejects_wrong_args(prefix, compiler):
     assert run_scenario(prefix, text, 1, 0).stdout.endswith("1 passed, 0 failed, 0 skipped\n")
     done = run_scenario(prefix, text.replace("batch: 10", "batch: 5000"), 1, 2)
     assert done.stderr.rstrip().endswith("batch: expected a number from 1 to 1000"), done
-
-
-def test_the_sqlite_example_passes_unless_it_acknowledges_early(prefix):
-    example = prefix / "share/waggle/sqlite"
-    words = ["-fPIC", "-shared", example / "exporter.c", "-lsqlite3", "-o", "libsqlite-exporter.so"]
-    compile_strictly(prefix, "cc", "c23", *words)
-    text = (example / "scenario.yaml").read_text().replace("10/s", "1/s") + "verify: brief\n"
-    run_scenario(prefix, text, 1, 0)
-    early = text.replace("bulk: 50", "bulk: 50, acks: early")
-    assert "ack-soundness" in run_scenario(prefix, early, 2, 1).stdout

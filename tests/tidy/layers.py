@@ -36,7 +36,6 @@ LAYERS = {
     "exporters/camunda": EXPORTER,
     "exporters/webhook": EXPORTER,
     "exporters/rdbms": [*EXPORTER, "engine/base", "engine/codec"],
-    "exporters/sqlite": [API],
     "exporters/template": [API],
     "exporters/stdio": [*EXPORTER, "engine/base", "engine/codec"],
     "exporters/clock-hook": [],

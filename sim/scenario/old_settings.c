@@ -37,6 +37,15 @@ static bool has_small_chunks(node *root, node *) {
     return !is_small(root) && sim_first_version_of(root) >= WG_ZEEBE_8_10;
 }
 
+static bool omits_variables(node *root, node *) {
+    node *steps = sim_key_in(root, "steps");
+    bool found = sim_first_version_of(root) >= WG_ZEEBE_8_10;
+    for (uint32_t i = 0; steps != nullptr && i < steps->item_count; i++) {
+        found |= states(steps->items[i], "version", "8.10");
+    }
+    return found;
+}
+
 static bool has_long_resolution(node *root, node *) {
     return sim_first_version_of(root) >= WG_ZEEBE_8_9;
 }
@@ -91,7 +100,7 @@ static const struct old_setting {
     {SIM_RELEASE_0_10, "", "verify", "sparse", has_only_a_nemesis},
     {SIM_RELEASE_0_10, "", "verify", "full", always},
 
-    {SIM_RELEASE_0_11, "cluster", "includeVariablesInJobCompletedEvent", "true", nullptr},
+    {SIM_RELEASE_0_11, "cluster", "includeVariablesInJobCompletedEvent", "true", omits_variables},
     {SIM_RELEASE_0_11, "cluster", "snapshotChunkSize", "1GiB", has_small_chunks},
     {SIM_RELEASE_0_11, "cluster", "disk.freeSpace.processing", "12.5%", has_small_disk},
     {SIM_RELEASE_0_11, "cluster", "disk.freeSpace.replication", "6.25%", has_small_disk},

@@ -1,16 +1,13 @@
 """The work for a process grows with its size, and large processes still take every path."""
 
-import json
-
 import pytest
 from bench_growth import SHAPES, flow, mapped_tasks, scenario_of
 from commands import run_result
 
 
-def result_of(folder, elements, **keys):
+def result_of(folder, elements):
     folder.mkdir()
     path = scenario_of(folder, elements)
-    path.write_text(json.dumps(json.loads(path.read_text()) | keys))
     return run_result(path, "--repeat", 0, "--out", folder / "out")
 
 
@@ -28,9 +25,3 @@ def test_a_response_is_chosen_for_a_gateway_far_behind_its_mapping(tmp_path):
     counters = result_of(tmp_path / "far", mapped_tasks(40, "fork") + gateway)["counters"]
     assert counters["bpmn.completed"] == counters["client.instancesCreated"] > 0
     assert counters["client.incidentsResolved"] == counters["bpmn.openIncidents"] == 0
-
-
-def test_a_scenario_of_0_10_writes_the_records_that_its_recordings_expect(tmp_path):
-    elements, size = SHAPES["exclusive gateways"]
-    result = result_of(tmp_path / "old", elements(size), writtenFor="0.10.0")
-    assert result["records"]["committed"] == 8224  # as release 0.10.0 does

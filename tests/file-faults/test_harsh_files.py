@@ -25,7 +25,7 @@ def test_writing_the_batch_again_survives_that(card):
 @needs_sqlite
 @pytest.mark.parametrize(
     ("setting", "keys", "code"),
-    [("FULL", {}, 1), ("EXTRA", {}, 0), ("FULL", {"writtenFor": "0.10.0"}, 0)],
+    [("FULL", {}, 1), ("EXTRA", {}, 0), ("FULL", {"writtenFor": "0.10.0"}, 1)],
 )
 def test_the_last_commit_of_sqlite_needs_a_sync_of_the_folder(setting, keys, code):
     exporter = python(
@@ -37,7 +37,7 @@ def test_the_last_commit_of_sqlite_needs_a_sync_of_the_folder(setting, keys, cod
 
 @pytest.mark.parametrize(
     ("defect", "keys", "code"),
-    [("one-buffer", {}, 1), (None, {}, 0), ("one-buffer", {"writtenFor": "0.10.0"}, 0)],
+    [("one-buffer", {}, 1), (None, {}, 0), ("one-buffer", {"writtenFor": "0.10.0"}, 1)],
 )
 def test_a_large_variable_is_hard_to_compress(defect, keys, code):
     load = [{"process": "wait", "rate": "1/s", "until": "2s", "variables": "200KiB"}]

@@ -44,9 +44,9 @@ def test_times_limits_the_refusals():
     assert run["counters"]["service.events.failedRequests"] == 3
 
 
-def test_a_scenario_of_an_earlier_release_keeps_its_milder_fault():
-    path = with_bug("dropped_when_refused", faults=[REFUSED], writtenFor="0.10.0")
-    assert run_result(path)["counters"]["fault.effect.service.refused"] > 0
+def test_a_finding_of_an_earlier_release_meets_the_refusal_too():
+    path = with_bug("dropped_when_refused", faults=[REFUSED], writtenFor="0.10.0", minimalLoad=True)
+    assert run_result(path, code=1)["violations"][0]["invariant"] == "ack-soundness"
 
 
 @pytest.mark.parametrize(

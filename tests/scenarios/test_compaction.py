@@ -93,9 +93,9 @@ def test_a_log_is_compacted_again_after_healing():
     assert [compactions(run) + 3 for run in during] == [compactions(run) for run in whole]
 
 
-def test_an_earlier_release_keeps_its_runs():
-    (run,) = runs_of(1, writtenFor="0.10.0", steps=[EARLY_SNAPSHOT])
-    assert compactions(run) == 0 and peaks(run) == {(1, 2 * SEGMENT)}
+def test_a_scenario_for_an_earlier_release_compacts_too():
+    (run,) = runs_of(1, writtenFor="0.10.0")
+    assert compactions(run) == 3
 
 
 def test_the_summary_says_what_held_the_log_and_that_it_was_compacted():

@@ -141,12 +141,6 @@ def test_a_fixed_limit_chooses_its_algorithm(runs):
     assert copy()["cluster"]["flowControl"]["request"]["algorithm"] == "fixed"
 
 
-def test_the_earlier_name_of_the_fast_costs_is_accepted(runs):
-    with_defaults(cluster={"costs": "default"}, duration="2s")
-    runs("--seed", 1)
-    assert copy()["cluster"]["costs"] == "fast"
-
-
 @pytest.mark.slow
 def test_exporting_recovers_as_slowly_as_in_production(runs):
     with_defaults(

@@ -40,13 +40,14 @@ def spread(waggle, scenario):
     return max(counts) / min(counts)
 
 
-def test_a_kill_meets_a_built_in_exporter_at_any_phase(waggle):
-    assert spread(waggle, flushing(recorder(), faults=[KILL | {"at": "50s"}])) > 2
+@pytest.mark.parametrize("key", [{}, {"writtenFor": "0.10.0"}], ids=["today", "0.10.0"])
+def test_a_kill_meets_a_built_in_exporter_at_any_phase(waggle, key):
+    assert spread(waggle, flushing(recorder(), faults=[KILL | {"at": "50s"}], **key)) > 2
 
 
-@pytest.mark.parametrize("key", [{"anyMoment": "off"}, {"writtenFor": "0.10.0"}], ids=str)
-def test_the_phase_stays_fixed_on_request_and_in_older_scenarios(waggle, key):
-    assert spread(waggle, flushing(recorder(), faults=[KILL | {"at": "50s"}], **key)) < 1.5
+def test_the_phase_stays_fixed_on_request(waggle):
+    fixed = flushing(recorder(), faults=[KILL | {"at": "50s"}], anyMoment="off")
+    assert spread(waggle, fixed) < 1.5
 
 
 def test_the_cluster_idles_for_a_timer_from_open(waggle):

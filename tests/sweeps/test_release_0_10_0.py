@@ -13,8 +13,6 @@ from built import ROOT
 pytestmark = pytest.mark.no_extra_runs
 
 ORDERS = "9fdbd510bcea8342"  # the hashes are those that 0.10.0 gave
-SHRUNK = "d7f048f589eb037a"
-CARD = "2464736a69198c76"
 RECORDED = "bd132d819c3a25a8"
 
 
@@ -29,11 +27,23 @@ def replay(waggle, *words):
 
 
 @pytest.mark.parametrize(
+    ("path", "proof"),
+    [
+        ("run/scenarios/orders.yaml", "its run directory"),
+        ("shrunk.yaml", "its header comment"),
+        ("card/steady-shrunk.yaml", "its output folder"),
+    ],
+)
+def test_a_written_scenario_keeps_its_defaults_and_its_bug(waggle, path, proof):
+    run, said = replay(waggle, path, "--seed", 1)
+    assert run["cluster"]["written_for"] == "0.10.0" and f"note: {proof}" in said
+    assert run["violations"][0]["invariant"] == "ack-soundness"
+
+
+@pytest.mark.parametrize(
     ("words", "run_hash", "proof"),
     [
-        (("run/scenarios/orders.yaml", "--seed", 1), ORDERS, "its run directory"),
-        (("shrunk.yaml", "--seed", 1), SHRUNK, "its header comment"),
-        (("card/steady-shrunk.yaml", "--seed", 1), CARD, "its output folder"),
+        (("run/scenarios/orders.yaml", "--choices", "choices.txt"), ORDERS, "its run directory"),
         (("orders.yaml", "--choices", "choices.txt"), ORDERS, "the recording"),
         (("recorded.yaml", "--seed", 1, "--answers", "answers.bin"), RECORDED, "the recording"),
     ],
@@ -47,7 +57,8 @@ def test_a_run_is_repeated_exactly(waggle, words, run_hash, proof):
 
 def test_a_copy_keeps_its_meaning_outside_its_run_directory(waggle):
     Path("run/waggle-run.json").unlink()
-    assert replay(waggle, "run/scenarios/orders.yaml", "--seed", 1)[0]["hash"] == ORDERS
+    run, said = replay(waggle, "run/scenarios/orders.yaml", "--seed", 1)
+    assert run["cluster"]["written_for"] == "0.10.0" and "its complete list of settings" in said
 
 
 @pytest.mark.details
@@ -69,6 +80,8 @@ def test_a_new_copy_states_what_the_proof_showed(waggle):
     waggle("run", "shrunk.yaml", "--seed", 1, "--out", "out", code=1)
     [copy] = Path("out/scenarios").glob("*.yaml")
     keys = yaml.safe_load(copy.read_text())
-    assert (keys["writtenFor"], keys["minimalLoad"]) == ("0.10.0", True)
+    assert keys["minimalLoad"] and keys["cluster"]["includeVariablesInJobCompletedEvent"]
     run, said = replay(waggle, copy, "--seed", 1)
-    assert run["hash"] == SHRUNK and "note:" not in said
+    assert (
+        run["hash"] == replay(waggle, "shrunk.yaml", "--seed", 1)[0]["hash"] and "note:" not in said
+    )

@@ -50,10 +50,9 @@ def test_the_backup_that_releases_a_small_segment_follows_the_entries_that_are_k
     ("off", "on", "reason"),
     [
         ({"verify": "brief"}, {"verify": "light"}, "`verify` is `brief`"),
-        ({"writtenFor": "0.10.0"}, {"writtenFor": "0.11.0"}, "`writtenFor` from 0.11.0"),
         ({"cluster": backups()}, {"cluster": backups(every="1h")}, "a continuous backup"),
     ],
-    ids=["brief", "earlier-release", "no-schedule"],
+    ids=["brief", "no-schedule"],
 )
 def test_a_scenario_that_rules_out_a_compaction_does_not_claim_retention(off, on, reason):
     said = summary(0, **off)

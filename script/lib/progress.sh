@@ -49,7 +49,8 @@ show_build_progress() {
         '['[0-9]*/[0-9]*'] '*)
             steps=${line%%]*}
             finished=${steps%/*} total=${steps#*/}
-            stage=$((${finished#?} * 10 / total * 10))%
+            tenths=$((${finished#?} * 10 / total))
+            stage=$((tenths * 10))%
             [ $((total - ${finished#?})) -gt 1 ] || stage=linking
             ;;
         esac

@@ -1,5 +1,6 @@
 """script/bootstrap, build and search, in a copy where the tools they call are fakes."""
 
+import os
 import shutil
 import sys
 import tempfile
@@ -14,7 +15,7 @@ from searches import Findings  # type: ignore
 from toolchain import NEEDS
 
 BASIC_TOOLS = (
-    "dirname readlink uname awk sed cut tr env cat grep mkdir tail rm mktemp sleep sort ln"
+    "dirname readlink uname awk sed cut tr env cat grep mkdir tail rm mktemp sleep sort ln find tee"
 )
 
 
@@ -147,11 +148,42 @@ class Scripts(unittest.TestCase):
         printed = self.script(0, "bootstrap", "--program")
         self.assertRegex(printed, r"\Ascript/bootstrap: installing libjansson-dev\.+ done\n\Z")
 
-    def test_a_slow_build_shows_progress_in_a_pipe(self):
-        ticks = self.root / "ticks"
-        self.fake("bin/sleep", f"printf x >>{ticks}")
-        self.fake("script/build", f"until grep -qs xxx {ticks}; do :; done; echo broken; exit 3")
-        self.assertRegex(self.script(3, "run"), r"\Abuilding .*\.{5} failed\nbroken\n\Z")
+    def fake_cmake(self, building):
+        """It appends a line to `calls` when it configures."""
+        commands.write(self.root / "CMakePresets.json", "{}")
+        os.utime(self.root / "CMakePresets.json", (1, 1))
+        configuring = "echo -- Configuring; echo >>calls; mkdir -p build/release; "
+        configuring += "echo WG_WERROR:BOOL=ON | tee build/release/CMakeCache.txt >$ninja"
+        self.fake(
+            "bin/cmake",
+            "ninja=build/release/build.ninja\n"
+            f'case "$1" in --preset) {configuring} ;; --build) {building} ;; esac',
+        )
+
+    def times_configured(self):
+        return (self.root / "calls").read_text().count("\n")
+
+    def test_a_build_shows_how_far_it_has_come(self):
+        self.fake_cmake("for n in 1 2 20 21 39 40; do echo [$n/40] Building; done")
+        printed = self.script(0, "build", "release")
+        self.assertEqual(printed, "building release: configuring 0% 50% linking done\n")
+        self.fake_cmake("echo [9/40] Building; echo broken; exit 3")
+        self.assertRegex(self.script(1, "build", "release"), r"(?s)\A[^\n]*20% failed\n.*broken")
+
+    def test_only_new_presets_make_a_finished_build_configure_again(self):
+        self.fake_cmake("echo [0/2] Re-checking globbed directories; echo ninja: no work to do.")
+        self.script(0, "build", "release")
+        self.assertEqual(self.script(0, "build", "release", WAGGLE_WERROR="1"), "")
+        self.assertEqual(self.times_configured(), 1)
+        os.utime(self.root / "build/release/build.ninja", (0, 0))
+        self.script(0, "build", "release")
+        self.assertEqual(self.times_configured(), 2)
+
+    def test_a_clash_of_private_names_regroups_the_files(self):
+        error = "echo In file included from /unity/a.c; echo x.c:1: error: redefinition; exit 1"
+        self.fake_cmake(f'[ "$(grep -c "" calls)" = 2 ] || {{ {error}; }}')
+        self.script(0, "build", "release")
+        self.assertEqual(self.times_configured(), 2)
 
     @pytest.mark.slow
     def test_either_version_of_libmongoc_is_enough(self):

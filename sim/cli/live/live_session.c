@@ -4,6 +4,7 @@
  * Always: a request is a step in the scenario's file before it is carried out, so that a run that
  * dies of it can be repeated. What is carried out is what the file says, not what came in. */
 #include "sim/base/memory.h"
+#include "sim/base/percent.h"
 #include "sim/cli/live/live.h"
 #include "sim/run/cluster/cluster.h"
 #include "sim/scenario/scenario_dump.h"
@@ -25,28 +26,6 @@ static int64_t real_ns(void) {
 }
 
 /* --- texts ------------------------------------------------------------------------------------ */
-
-static int digit_of(char c) {
-    static const char digits[] = "0123456789abcdef";
-    const char *at = c == '\0' ? NULL : strchr(digits, c >= 'A' && c <= 'F' ? c + 32 : c);
-    return at == NULL ? -1 : (int)(at - digits);
-}
-
-/* %2E and the like become what they stand for. */
-static void decode(char *text) {
-    char *out = text;
-    for (; *text != '\0'; text++) {
-        int high = text[0] == '%' ? digit_of(text[1]) : -1;
-        int low = high < 0 ? -1 : digit_of(text[2]);
-        if (low < 0) {
-            *out++ = *text;
-            continue;
-        }
-        *out++ = (char)(high * 16 + low);
-        text += 2;
-    }
-    *out = '\0';
-}
 
 /* YAML cannot hold every byte, and no call needs others than these: white space becomes blanks, the
  * rest something that is in no name. */
@@ -76,8 +55,11 @@ static char *name_request(const struct http_request *request) {
     if (!sim_step_is_request(text)) {
         return NULL;
     }
-    decode(text);
-    return plain(text);
+    struct text decoded = {};
+    sim_percent_decode(&decoded, text_of(text), true);
+    char *name = plain(text_terminate(&decoded));
+    text_free(&decoded);
+    return name;
 }
 
 /* --- requests --------------------------------------------------------------------------------- */

@@ -2,6 +2,7 @@
 #include "sim/os/secrets/detect.h"
 
 #include "sim/base/memory.h"
+#include "sim/base/percent.h"
 
 #include <ctype.h>
 #include <stdio.h>
@@ -74,19 +75,12 @@ struct target {
 };
 
 static void add_percent_decoded(const struct target *target, const char *value, size_t len) {
-    char *decoded = sim_must_alloc(len + 1), name[SIM_SECRET_NAME_BYTES];
-    size_t used = 0;
-    for (size_t i = 0; i < len; i++) {
-        decoded[used++] = value[i];
-        if (value[i] == '%' && i + 2 < len && isxdigit((unsigned char)value[i + 1]) &&
-            isxdigit((unsigned char)value[i + 2])) {
-            decoded[used - 1] = (char)strtol((char[]){value[i + 1], value[i + 2], 0}, NULL, 16);
-            i += 2;
-        }
-    }
+    char name[SIM_SECRET_NAME_BYTES];
+    struct text decoded = {};
+    sim_percent_decode(&decoded, (text_view){value, len}, true);
     snprintf(name, sizeof name, "%.100s.decoded", target->name);
-    sim_secrets_add(target->secrets, name, decoded, used, false);
-    free(decoded);
+    sim_secrets_add(target->secrets, name, decoded.ptr, decoded.len, false);
+    text_free(&decoded);
 }
 
 /* In a scenario, $NAME and ${...} refer to a value and are not the value. */

@@ -1,6 +1,7 @@
 /* Parses and writes the URLs of databases (url.h). */
 #include "sim/sinks/database/url.h"
 
+#include "sim/base/percent.h"
 #include "sim/sinks/database/private/recipes.h"
 
 #include <ctype.h>
@@ -18,20 +19,7 @@
 
 static bool decode(text_view encoded, char **target) {
     struct text out = {0};
-    bool good = true;
-    for (size_t i = 0; i < encoded.len && good; i++) {
-        char byte = encoded.ptr[i];
-        if (byte == '%') {
-            good = i + 2 < encoded.len && isxdigit((unsigned char)encoded.ptr[i + 1]) &&
-                   isxdigit((unsigned char)encoded.ptr[i + 2]);
-            if (good) {
-                byte = (char)strtol((char[]){encoded.ptr[i + 1], encoded.ptr[i + 2], 0}, NULL, 16);
-                good = byte != '\0';
-            }
-            i += 2;
-        }
-        text_put(&out, (text_view){&byte, 1});
-    }
+    bool good = sim_percent_decode(&out, encoded, false);
     free(*target);
     *target = text_terminate(&out);
     return good;

@@ -1,8 +1,8 @@
 /* Which request leads where. */
 #include "exporters/common/json_scan.h"
+#include "sim/base/percent.h"
 #include "sim/sinks/search/engine.h"
 
-#include <ctype.h>
 #include <stdio.h>
 #include <stdlib.h>
 
@@ -109,22 +109,14 @@ static const struct route {
 /* Decodes a URL's `%41`, escapes as JSON does, and writes a newline, which cannot occur otherwise
  * then, for each separator. */
 static void decode(struct text *out, const char *at, char separator) {
-    const char specials[] = {separator, '%', 0};
-    while (*at != 0) {
-        size_t plain = strcspn(at, specials);
-        if (*at == separator) {
-            text_add(out, "\n");
-            at++;
-        } else if (*at == '%' && isxdigit((unsigned char)at[1]) && isxdigit((unsigned char)at[2])) {
-            char byte = (char)strtol((char[]){at[1], at[2], 0}, NULL, 16);
-            text_escaped(out, (text_view){&byte, 1});
-            at += 3;
-        } else {
-            plain += plain == 0;
-            text_escaped(out, (text_view){at, plain});
-            at += plain;
-        }
+    struct text part = {};
+    for (text_view rest = text_of(at); rest.len > 0;) {
+        part.len = 0;
+        sim_percent_decode(&part, text_cut(&rest, separator), true);
+        text_escaped(out, text_all(&part));
+        text_add(out, rest.ptr != nullptr ? "\n" : "");
     }
+    text_free(&part);
 }
 
 text_view search_parameter(const struct search_call *call, const char *name) {

@@ -2,6 +2,7 @@
  * one. A document type is refused, as it can define texts that grow. */
 #include "sim/zeebe/store/s3_xml.h"
 
+#include "sim/base/percent.h"
 #include "sim/os/late_xml.h"
 
 #include <stdio.h>
@@ -35,7 +36,7 @@ static const xmlNode *find(const xmlNode *parent, const char *name) {
 }
 
 /* The text of a child, "" if there is none; free it. */
-static char *text_of(const xmlNode *parent, const char *name) {
+static char *child_text(const xmlNode *parent, const char *name) {
     const xmlNode *node = find(parent, name);
     xmlChar *text = node == NULL ? NULL : late_xml.xmlNodeGetContent(node);
     char *copy = strdup(text == NULL ? "" : (const char *)text);
@@ -44,32 +45,21 @@ static char *text_of(const xmlNode *parent, const char *name) {
 }
 
 static bool child_is(const xmlNode *parent, const char *name, const char *expected) {
-    char *text = text_of(parent, name);
+    char *text = child_text(parent, name);
     bool same = text != NULL && strcmp(text, expected) == 0;
     free(text);
     return same;
 }
 
-static int digit(char c) {
-    return c >= '0' && c <= '9' ? c - '0' : c >= 'A' && c <= 'F' ? c - 'A' + 10
-                                        : c >= 'a' && c <= 'f'   ? c - 'a' + 10
-                                                                 : -1;
-}
-
-/* In place; %00 stays as it is. */
-static void decode_url(char *text) {
-    char *to = text;
-    for (const char *at = text; *at != 0; at++) {
-        int high = at[0] == '%' ? digit(at[1]) : -1;
-        int low = high < 0 ? -1 : digit(at[2]);
-        if (low >= 0 && high + low > 0) {
-            *to++ = (char)(high << 4 | low);
-            at += 2;
-        } else {
-            *to++ = (char)(*at == '+' ? ' ' : *at);
-        }
+/* Frees `key`. S3 writes a space as `+`; %00 stays as it is. */
+static char *decode_key(char *key) {
+    struct text decoded = {};
+    for (char *plus = key; (plus = strchr(plus, '+')) != nullptr;) {
+        *plus = ' ';
     }
-    *to = 0;
+    sim_percent_decode(&decoded, text_of(key), false);
+    free(key);
+    return text_terminate(&decoded);
 }
 
 static int by_bytes(const void *a, const void *b) {
@@ -91,9 +81,9 @@ bool s3_read_list(const void *xml, size_t len, const char *after, struct s3_page
             ret_page->count == S3_PAGE_NAMES) {
             continue;
         }
-        char *name = text_of(each, "Key");
+        char *name = child_text(each, "Key");
         if (name != NULL && encoded) {
-            decode_url(name);
+            name = decode_key(name);
         }
         if (name != NULL && name[0] != 0 && strcmp(name, after) > 0) {
             ret_page->names[ret_page->count++] = name;
@@ -102,7 +92,7 @@ bool s3_read_list(const void *xml, size_t len, const char *after, struct s3_page
         }
     }
     if (ret_page->count == 0 && ret_page->more && !child_is(root, "NextContinuationToken", "")) {
-        ret_page->token = text_of(root, "NextContinuationToken");
+        ret_page->token = child_text(root, "NextContinuationToken");
     }
     late_xml.xmlFreeDoc(doc);
     qsort(ret_page->names, ret_page->count, sizeof *ret_page->names, by_bytes);
@@ -122,8 +112,8 @@ void s3_read_error(const void *xml, size_t len, struct s3_error *ret_error) {
     *ret_error = (struct s3_error){{0}, {0}};
     xmlDoc *doc = parse(xml, len, "Error");
     if (doc != NULL) {
-        char *code = text_of(late_xml.xmlDocGetRootElement(doc), "Code");
-        char *message = text_of(late_xml.xmlDocGetRootElement(doc), "Message");
+        char *code = child_text(late_xml.xmlDocGetRootElement(doc), "Code");
+        char *message = child_text(late_xml.xmlDocGetRootElement(doc), "Message");
         snprintf(ret_error->code, sizeof ret_error->code, "%s", code == NULL ? "" : code);
         snprintf(ret_error->message, sizeof ret_error->message, "%s",
                  message == NULL ? "" : message);
@@ -135,7 +125,7 @@ void s3_read_error(const void *xml, size_t len, struct s3_error *ret_error) {
 
 bool s3_read_upload(const void *xml, size_t len, char id[static S3_UPLOAD_ID]) {
     xmlDoc *doc = parse(xml, len, "InitiateMultipartUploadResult");
-    char *text = doc == NULL ? NULL : text_of(late_xml.xmlDocGetRootElement(doc), "UploadId");
+    char *text = doc == NULL ? NULL : child_text(late_xml.xmlDocGetRootElement(doc), "UploadId");
     bool good = text != NULL && text[0] != 0 && strlen(text) < S3_UPLOAD_ID;
     if (good) {
         memcpy(id, text, strlen(text) + 1);

@@ -5,6 +5,7 @@
 #include "reports/text.h"
 #include "sim/base/memory.h"
 #include "sim/base/safe_output.h"
+#include "sim/base/safe_text.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -42,11 +43,7 @@ static struct wg_phrase whole(const struct wg_cell *cell) {
 
 static size_t cell_width(const struct wg_cell *cell) {
     struct wg_phrase text = whole(cell);
-    size_t width = 0;
-    for (const char *at = text.text; *at != '\0'; at++) {
-        width += ((unsigned char)*at & 0xc0) != 0x80;
-    }
-    return width;
+    return wg_utf8_count(text.text, strlen(text.text));
 }
 
 /* Including the gap before each column. */

@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "sim/base/memory.h"
+#include "sim/base/safe_text.h"
 
 #define WINDOW (64u << 10)
 #define DEEPEST 2048u
@@ -139,16 +140,6 @@ static int32_t take_escape(struct wg_cursor *cursor) {
     return 0x10000 + ((unit - 0xd800) << 10) + (low - 0xdc00);
 }
 
-/* make_room has reserved the space. */
-static void put_utf8(struct text *text, int32_t code) {
-    static const uint8_t first_byte[] = {0, 0xc0, 0xe0, 0xf0};
-    int more = (code >= 0x80) + (code >= 0x800) + (code >= 0x10000);
-    text->ptr[text->len++] = (char)(first_byte[more] | code >> 6 * more);
-    while (more-- > 0) {
-        text->ptr[text->len++] = (char)(0x80 | (code >> 6 * more & 63));
-    }
-}
-
 static bool make_room(struct wg_cursor *cursor, struct text *text, size_t more) {
     if (text->len + more > LONGEST_TEXT && !cursor->long_strings) {
         return wg_cursor_fail(cursor, "a record within a string has more than 32 MiB");
@@ -200,7 +191,7 @@ static bool finish_string(struct wg_cursor *cursor, struct text *text) {
             return wg_cursor_fail(cursor, "a string has a control character or an unknown escape");
         }
         if (c == '\\' && text != NULL) {
-            put_utf8(text, escaped);
+            text->len += wg_utf8_encode((uint32_t)escaped, text->ptr + text->len);
         }
     }
 }

@@ -3,6 +3,7 @@
 
 #include "reports/overview/overview.h"
 #include "reports/findings/replay_line.h"
+#include "sim/base/safe_text.h"
 #include "sim/base/text.h"
 
 /* Of a longer one, a headline has only half as much, because a row repeats it. */
@@ -17,9 +18,7 @@ struct wg_phrase wg_error_excerpt(const char *error) {
     if (len <= HEADLINE_ERROR_BYTES) {
         return wg_phrase("%s", error);
     }
-    for (len = HEADLINE_ERROR_BYTES / 2; len > 0 && ((unsigned char)error[len] & 0xc0) == 0x80;) {
-        len--;
-    }
+    len = wg_utf8_cut(error, len, HEADLINE_ERROR_BYTES / 2);
     return wg_phrase("%.*s ...", (int)len, error);
 }
 

@@ -5,6 +5,7 @@
 #include "reports/text.h"
 #include "reports/verdict/untested.h"
 #include "sim/base/safe_output.h"
+#include "sim/base/safe_text.h"
 #include "sim/base/text.h"
 #include "sim/base/verbose.h"
 
@@ -37,13 +38,7 @@ struct layout {
     uint32_t lines; /* that `out` takes on the screen */
 };
 
-static size_t width_of(text_view text) {
-    size_t width = 0;
-    for (size_t i = 0; i < text.len; i++) {
-        width += ((unsigned char)text.ptr[i] & 0xc0) != 0x80;
-    }
-    return width;
-}
+static size_t width_of(text_view text) { return wg_utf8_count(text.ptr, text.len); }
 
 static size_t wider(size_t width, const char *text) {
     return width_of(text_of(text)) > width ? width_of(text_of(text)) : width;

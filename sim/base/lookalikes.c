@@ -1,6 +1,8 @@
 /* See lookalikes.h. */
 #include "sim/base/lookalikes.h"
 
+#include "sim/base/safe_text.h"
+
 #include <string.h>
 
 static const struct sim_lookalike lookalikes[] = {
@@ -44,7 +46,7 @@ static const char *next_line(const char *text) {
 static const char *next_character(const char *text) {
     do {
         text++;
-    } while ((*text & 0xc0) == 0x80);
+    } while (wg_utf8_continues(*text));
     return text;
 }
 

@@ -77,19 +77,11 @@ static size_t plain_length(const struct line *line, text_view rest) {
 
 static bool may_continue(text_view rest) {
     for (size_t i = 1; i < rest.len && i < CHARACTER_BYTES; i++) {
-        if (((unsigned char)rest.ptr[i] & 0xc0) != 0x80) {
+        if (!wg_utf8_continues(rest.ptr[i])) {
             return false;
         }
     }
     return rest.len < CHARACTER_BYTES && (unsigned char)rest.ptr[0] >= 0xc2;
-}
-
-static unsigned code_of(const char *character, size_t len) {
-    unsigned code = (unsigned char)character[0] & (len == 1 ? 0x7fu : 0x7fu >> len);
-    for (size_t i = 1; i < len; i++) {
-        code = code << 6 | ((unsigned char)character[i] & 0x3fu);
-    }
-    return code;
 }
 
 /* Takes the first character of `rest`, and returns the end of what it has put at `to`. */
@@ -98,7 +90,7 @@ static char *put_character(struct line *line, text_view *rest, char *to) {
     unsigned char first = (unsigned char)rest->ptr[0];
     bool is_control = first != '\n' && first != '\t' && wg_is_control(rest->ptr, len);
     if (is_control || completes_command(line, *rest)) {
-        to += sprintf(to, "\\u%04x", len == 0 ? REPLACEMENT : code_of(rest->ptr, len));
+        to += sprintf(to, "\\u%04x", len == 0 ? REPLACEMENT : wg_utf8_decode(rest->ptr, len));
         first = '\\';
     } else {
         to = mempcpy(to, rest->ptr, len);

@@ -7,6 +7,43 @@
 #include <string.h>
 #include <strings.h>
 
+size_t wg_utf8_count(const char *text, size_t len) {
+    size_t count = 0;
+    for (size_t i = 0; i < len; i++) {
+        count += !wg_utf8_continues(text[i]);
+    }
+    return count;
+}
+
+size_t wg_utf8_cut(const char *text, size_t len, size_t most) {
+    if (len <= most) {
+        return len;
+    }
+    /* A longer run of continuation bytes is no character. */
+    for (int i = 0; i < 3 && most > 0 && wg_utf8_continues(text[most]); i++) {
+        most--;
+    }
+    return most;
+}
+
+size_t wg_utf8_encode(uint32_t code, char *out) {
+    static const uint8_t leads[] = {0, 0xc0, 0xe0, 0xf0};
+    size_t more = (size_t)(code >= 0x80) + (code >= 0x800) + (code >= 0x10000);
+    out[0] = (char)(leads[more] | code >> 6 * more);
+    for (size_t i = 1; i <= more; i++) {
+        out[i] = (char)(0x80 | (code >> 6 * (more - i) & 0x3f));
+    }
+    return more + 1;
+}
+
+uint32_t wg_utf8_decode(const char *character, size_t n) {
+    uint32_t code = (unsigned char)character[0] & (n == 1 ? 0xffu : 0x7fu >> n);
+    for (size_t i = 1; i < n; i++) {
+        code = code << 6 | ((unsigned char)character[i] & 0x3fu);
+    }
+    return code;
+}
+
 size_t wg_utf8_length(const char *text, size_t len) {
     const unsigned char *bytes = (const unsigned char *)text;
     if (len == 0 || bytes[0] < 0x80) {
@@ -17,7 +54,7 @@ size_t wg_utf8_length(const char *text, size_t len) {
         return 0;
     }
     for (size_t i = 1; i < need; i++) {
-        if ((bytes[i] & 0xc0) != 0x80) {
+        if (!wg_utf8_continues(text[i])) {
             return 0;
         }
     }

@@ -3,6 +3,7 @@
 
 #include "reports/result.h"
 #include "sim/base/memory.h"
+#include "sim/base/safe_text.h"
 #include "sim/world/spec/scenario.h"
 
 #include <string.h>
@@ -19,10 +20,7 @@ void sim_log_line_set_text(struct sim_log_line *line, const char *text, size_t l
     while (len > 0 && (text[len - 1] == '\n' || text[len - 1] == '\r')) {
         len--;
     }
-    size_t kept = len < SIM_LOG_TEXT ? len : SIM_LOG_TEXT - sizeof mark;
-    while (kept > 0 && kept < len && ((unsigned char)text[kept] & 0xc0) == 0x80) {
-        kept--;
-    }
+    size_t kept = len < SIM_LOG_TEXT ? len : wg_utf8_cut(text, len, SIM_LOG_TEXT - sizeof mark);
     for (size_t i = 0; i < kept; i++) {
         line->text[i] = (char)((unsigned char)text[i] < ' ' ? ' ' : text[i]);
     }

@@ -1,6 +1,7 @@
 /* Collects and prints the errors of a scenario file. */
 #include "sim/scenario/diagnostics.h"
 
+#include "sim/base/safe_text.h"
 #include "sim/os/secrets/secrets.h"
 #include "sim/scenario/extends.h"
 #include "sim/scenario/load_secrets.h"
@@ -105,21 +106,9 @@ static const char *find_line(const struct sim_diagnostics *diagnostics, uint32_t
 /* Bytes of the character at `text`, 0 if it is not UTF-8 or a control character, which would move
  * the terminal's cursor or worse. */
 static size_t printable_length(const char *text, size_t len) {
-    const unsigned char *bytes = (const unsigned char *)text;
-    if (bytes[0] < 0x80) {
-        return bytes[0] >= 0x20 && bytes[0] != 0x7f ? 1 : 0;
-    }
-    size_t need = bytes[0] >= 0xf0 ? 4 : (bytes[0] >= 0xe0 ? 3 : 2);
-    bool c1 = bytes[0] == 0xc2 && len > 1 && bytes[1] < 0xa0;
-    if (bytes[0] < 0xc2 || bytes[0] > 0xf4 || need > len || c1) {
-        return 0;
-    }
-    for (size_t i = 1; i < need; i++) {
-        if ((bytes[i] & 0xc0) != 0x80) {
-            return 0;
-        }
-    }
-    return need;
+    size_t n = wg_utf8_length(text, len);
+    /* Those of three bytes set the direction, and the output shows them by their code. */
+    return n < 3 && wg_is_control(text, n) ? 0 : n;
 }
 
 static void print_escaped(const char *text, size_t len, FILE *out) {

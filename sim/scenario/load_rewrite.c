@@ -3,6 +3,7 @@
 
 #include "reports/import/import_value.h"
 #include "sim/base/memory.h"
+#include "sim/base/safe_text.h"
 #include "sim/base/text.h"
 #include "sim/scenario/yaml_write.h"
 #include "sim/world/spec/domain.h"
@@ -116,10 +117,7 @@ void sim_rewrite_dump(const struct sim_rewrite *rewrite, FILE *out) {
 }
 
 static void put_beginning(struct text *out, const char *text) {
-    size_t all = strlen(text), len = all < SHOWN_BYTES ? all : SHOWN_BYTES;
-    while (len > 0 && ((unsigned char)text[len] & 0xc0) == 0x80) {
-        len--;
-    }
+    size_t all = strlen(text), len = wg_utf8_cut(text, all, SHOWN_BYTES);
     text_put(out, (text_view){text, len});
     if (len < all) {
         text_format(out, "... (%zu bytes)", all);

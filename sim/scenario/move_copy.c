@@ -3,6 +3,7 @@
 #include "sim/scenario/move_copy.h"
 
 #include "sim/base/memory.h"
+#include "sim/base/safe_text.h"
 #include "sim/scenario/origin.h"
 #include "sim/scenario/paths.h"
 #include "sim/scenario/scenario_load.h"
@@ -38,7 +39,7 @@ static const char *start_of(const char *source, const struct sim_yaml_node *node
         line += *source == '\n';
     }
     for (uint32_t column = 1; column < node->column && *source != '\0';) {
-        column += (*++source & 0xc0) != 0x80;
+        column += !wg_utf8_continues(*++source);
     }
     return source;
 }

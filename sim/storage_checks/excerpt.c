@@ -1,6 +1,7 @@
 /* Cuts stored data to the part that a reader needs to see (excerpt.h). */
 #include "sim/storage_checks/excerpt.h"
 
+#include "sim/base/safe_text.h"
 #include "sim/exporter_host/isolation/lenient_json.h"
 
 size_t sim_common_prefix(text_view one, text_view other) {
@@ -11,18 +12,11 @@ size_t sim_common_prefix(text_view one, text_view other) {
     return len;
 }
 
-static size_t character_start(text_view text, size_t at) {
-    for (int i = 0; i < 3 && at > 0 && at < text.len && (text.ptr[at] & 0xC0) == 0x80; i++) {
-        at--;
-    }
-    return at;
-}
-
 void sim_excerpt(struct text *out, text_view text, text_view other, size_t width) {
     size_t same = sim_common_prefix(text, other), first = out->len;
     size_t from = text.len > width && same > width * 2 / 3 ? same - width / 2 : 0;
-    size_t to = character_start(text, from + width < text.len ? from + width : text.len);
-    from = character_start(text, from);
+    size_t to = wg_utf8_cut(text.ptr, text.len, from + width);
+    from = wg_utf8_cut(text.ptr, text.len, from);
     text_add(out, from > 0 ? "..." : "");
     sim_put_valid_utf8(out, (text_view){text.ptr + from, to - from});
     text_add(out, to < text.len ? "..." : "");

@@ -2,6 +2,7 @@
 #include "sim/exporter_host/evidence/record_text.h"
 
 #include "sim/base/memory.h"
+#include "sim/base/safe_text.h"
 #include "sim/os/files.h"
 
 #include <stdlib.h>
@@ -28,13 +29,11 @@ struct wg_phrase sim_record_kind(const struct wg_record *record) {
 
 char *sim_value_excerpt(const json_t *value) {
     char *json = sim_must(json_dumps(value, JSON_ENCODE_ANY));
-    size_t len = strlen(json), shown = EXCERPT_BYTES;
+    size_t len = strlen(json);
     if (len <= EXCERPT_BYTES) {
         return json;
     }
-    while (((unsigned char)json[shown] & 0xc0) == 0x80) {
-        shown--;
-    }
+    size_t shown = wg_utf8_cut(json, len, EXCERPT_BYTES);
     len = json_is_string(value) ? json_string_length(value) : len;
     char *excerpt = cli_text("%.*s... (%s)", (int)shown, json, wg_counted(len, "byte").text);
     free(json);

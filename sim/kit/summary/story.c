@@ -8,6 +8,7 @@
 #include "reports/logs.h"
 #include "reports/findings/state_difference.h"
 #include "reports/findings/table_row.h"
+#include "sim/base/safe_text.h"
 #include "sim/base/verbose.h"
 #include "sim/exporter_host/sequence.h"
 #include "sim/kit/target/advice.h"
@@ -70,10 +71,7 @@ static void add_quote(const struct story *story, const char *label, const char *
     size_t len = sim_is_verbose() ? strlen(named) : length_without_frames(named);
     if (len > width && !sim_is_verbose()) {
         const char *space = memrchr(named + width / 2, ' ', width / 2);
-        len = space != NULL ? (size_t)(space - named) : width;
-        while (len > 0 && ((unsigned char)named[len] & 0xc0) == 0x80) { /* within a character */
-            len--;
-        }
+        len = space != NULL ? (size_t)(space - named) : wg_utf8_cut(named, len, width);
     }
     wg_overview_add(story->overview, WG_ROW_STEP, label, "%.*s%s", (int)len, named,
                     named[len] != '\0' ? " ..." : "")

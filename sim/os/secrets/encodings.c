@@ -3,6 +3,7 @@
 #include "sim/os/secrets/encodings.h"
 
 #include "sim/base/memory.h"
+#include "sim/base/safe_text.h"
 #include "sim/base/text.h"
 #include "waggle/codec/base64.h"
 
@@ -69,16 +70,10 @@ static_assert(FIRST_XML + XML_STYLES * XML_REFERENCES == (int)SIM_ENCODINGS,
               "every encoding is counted");
 
 /* Returns the length of the UTF-8 character at `text`; 1 for an invalid byte. */
-static size_t read_character(const unsigned char *text, uint32_t *ret_code) {
-    size_t len = text[0] >= 0xf0 ? 4 : text[0] >= 0xe0 ? 3 : text[0] >= 0xc2 ? 2 : 1;
-    *ret_code = len == 1 ? text[0] : text[0] & (0x7fu >> len);
-    for (size_t i = 1; i < len; i++) {
-        if ((text[i] & 0xc0) != 0x80) {
-            *ret_code = text[0];
-            return 1;
-        }
-        *ret_code = *ret_code << 6 | (text[i] & 0x3fu);
-    }
+static size_t read_character(const char *text, uint32_t *ret_code) {
+    size_t len = wg_utf8_length(text, strnlen(text, 4));
+    len = len == 0 ? 1 : len;
+    *ret_code = wg_utf8_decode(text, len);
     return len;
 }
 
@@ -95,7 +90,7 @@ static void write_escaped(const char *value, const struct escape_style *style, F
     for (size_t len; *value != '\0'; value += len) {
         uint32_t code;
         const char *control = strchr(controls, *value);
-        len = read_character((const unsigned char *)value, &code);
+        len = read_character(value, &code);
         if (control != NULL || strchr(style->backslashed, *value) != NULL) {
             fprintf(out, "\\%c", control != NULL ? letters[control - controls] : *value);
         } else if (code < ' ' || (code > 0x7f && style->ascii_only) ||
@@ -165,7 +160,7 @@ static void write_xml(const char *value, const struct xml_style *style,
                       enum xml_reference reference, FILE *out) {
     for (size_t len; *value != '\0'; value += len) {
         uint32_t code;
-        len = read_character((const unsigned char *)value, &code);
+        len = read_character(value, &code);
         const char *entity = code == '&'    ? "&amp;"
                              : code == '<'  ? "&lt;"
                              : code == '>'  ? style->greater

@@ -1,6 +1,7 @@
 /* What is open in instances of general processes, and in those that they call, by the committed
  * log. */
 #include "sim/base/memory.h"
+#include "sim/base/safe_text.h"
 #include "sim/base/text.h"
 #include "sim/run/workload/guide.h"
 #include "waggle/codec/msgpack.h"
@@ -335,16 +336,13 @@ static bool lacks_retries(struct wg_bytes error_type) {
 
 static void set_cause(struct thing *thing, const struct wg_value_incident *value) {
     struct text cause = {0};
-    size_t len = value->element_id.len < CAUSE_ID_BYTES ? value->element_id.len : CAUSE_ID_BYTES;
+    const char *id = (const char *)value->element_id.ptr;
     if (thing == NULL) {
         return;
     }
-    while (len > 0 && len < value->element_id.len && (value->element_id.ptr[len] & 0xc0) == 0x80) {
-        len--; /* not within a character */
-    }
     text_put(&cause, (text_view){(const char *)value->error_type.ptr, value->error_type.len});
     text_add(&cause, ".");
-    text_put(&cause, (text_view){(const char *)value->element_id.ptr, len});
+    text_put(&cause, (text_view){id, wg_utf8_cut(id, value->element_id.len, CAUSE_ID_BYTES)});
     free(thing->cause);
     thing->cause = text_terminate(&cause);
 }

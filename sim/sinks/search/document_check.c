@@ -1,6 +1,7 @@
 /* Checks a document against a mapping. Every byte of every bulk comes by here, once: a member's
  * name is compared with the one that stood there last time, and looked up only if it is another. */
 #include "exporters/common/json_scan.h"
+#include "sim/base/safe_text.h"
 #include "sim/sinks/search/date_formats.h"
 #include "sim/sinks/search/field.h"
 
@@ -35,7 +36,7 @@ bool search_is_ignored(const struct search_indexing *indexing, text_view text) {
     }
     for (size_t i = 0; i < text.len; i++) {
         unsigned char c = (unsigned char)text.ptr[i];
-        units += (size_t)((c & 0xc0) != 0x80) + (c >= 0xf0);
+        units += (size_t)!wg_utf8_continues(text.ptr[i]) + (c >= 0xf0);
         i += c != '\\' ? 0 : i + 1 < text.len && text.ptr[i + 1] == 'u' ? 5 : 1;
     }
     return units > indexing->ignore_above;

@@ -1,4 +1,5 @@
 /* The body of a request before it is read: its media type, and the escapes in its strings. */
+#include "sim/base/safe_text.h"
 #include "sim/sinks/search/engine.h"
 
 #include <ctype.h>
@@ -54,13 +55,8 @@ static uint32_t unit_at(const char *at, const char *end) {
 }
 
 static void put_character(struct text *out, uint32_t code) {
-    static const uint8_t leads[] = {0, 0xc0, 0xe0, 0xf0};
-    uint32_t more = (uint32_t)((code >= 0x80) + (code >= 0x800) + (code >= 0x10000));
-    char bytes[4] = {(char)(leads[more] | code >> 6 * more)};
-    for (uint32_t i = 1; i <= more; i++) {
-        bytes[i] = (char)(0x80 | (code >> 6 * (more - i) & 0x3f));
-    }
-    text_escaped(out, (text_view){bytes, more + 1});
+    char bytes[4];
+    text_escaped(out, (text_view){bytes, wg_utf8_encode(code, bytes)});
 }
 
 /* The character of an escape that need not be one, and its length; 0 = it stays as it is. */

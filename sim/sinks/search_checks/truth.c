@@ -3,6 +3,7 @@
  * JSON of their records. */
 #include "sim/sinks/search_checks/truth.h"
 
+#include "sim/base/safe_text.h"
 #include "sim/sinks/search_checks/calendar.h"
 #include "sim/sinks/search_checks/json_walk.h"
 #include "waggle/intents.h"
@@ -284,10 +285,7 @@ static text_view first_bytes(text_view text, int64_t bytes) {
     for (; end < text.len && bytes > 0; bytes--) {
         end += text.ptr[end] != '\\' ? 1 : text.ptr[end + 1] == 'u' ? 6 : 2;
     }
-    while (end > 0 && end < text.len && (text.ptr[end] & 0xC0) == 0x80) {
-        end--;
-    }
-    return (text_view){text.ptr, end};
+    return (text_view){text.ptr, wg_utf8_cut(text.ptr, text.len, end)};
 }
 
 /* Returns whether the value is cut. */

@@ -1,6 +1,7 @@
 /* Passes over the JSON of generated records and of rewrites: fewer elements, fewer properties,
  * shorter strings. Each change is made in place, tried, and taken back if the failure is gone. */
 #include "sim/base/memory.h"
+#include "sim/base/safe_text.h"
 #include "sim/sweep/shrink/search.h"
 #include "sim/world/spec/rewrite.h"
 #include "sim/world/spec/stand_in.h"
@@ -65,9 +66,7 @@ static void thin_out(const struct subject *subject, json_t *array) {
 static void set_prefix(json_t *string, const json_t *whole, size_t len) {
     const char *bytes = json_string_value(whole);
     size_t all = json_string_length(whole);
-    while (len > 0 && ((unsigned char)bytes[len] & 0xc0) == 0x80) {
-        len--;
-    }
+    len = wg_utf8_cut(bytes, all, len);
     bool is_quoted = len > 0 && len < all && bytes[0] == '"' && bytes[all - 1] == '"';
     json_t *prefix = json_pack("s%+", bytes, len, is_quoted ? "\"" : "");
     json_string_setn(string, json_string_value(prefix), json_string_length(prefix));

@@ -1,6 +1,8 @@
 /* Decides whether a value is in a domain. The fields' domains are in domain_table.c. */
 #include "sim/world/spec/domain.h"
 
+#include "sim/base/safe_text.h"
+
 #include <ctype.h>
 #include <string.h>
 
@@ -78,7 +80,7 @@ static bool is_made_by_broker(enum sim_syntax syntax, text_view text, size_t inv
 static text_view cut_to_length(const struct sim_domain *domain, text_view text) {
     int64_t characters = 0;
     for (size_t i = 0; domain->max > 0 && i < text.len; i++) {
-        characters += ((unsigned char)text.ptr[i] & 0xc0) != 0x80;
+        characters += !wg_utf8_continues(text.ptr[i]);
         if (characters > domain->max) {
             return (text_view){text.ptr, i};
         }

@@ -3,7 +3,7 @@
 
 #include "sim/base/utf16.h"
 #include "sim/os/files.h"
-#include "sim/os/gunzip.h"
+#include "sim/os/inflate.h"
 #include "sim/sinks/database/driver.h"
 #include "sim/sinks/database/flyway.h"
 #include "sim/sinks/database/flyway_settings.h"

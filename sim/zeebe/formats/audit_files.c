@@ -4,7 +4,7 @@
 #include "reports/audit/dump_input.h"
 #include "sim/base/utf16.h"
 #include "sim/os/files.h"
-#include "sim/os/gunzip.h"
+#include "sim/os/inflate.h"
 #include "sim/os/input_files.h"
 #include "sim/zeebe/formats/journal_audit.h"
 

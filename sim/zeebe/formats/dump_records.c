@@ -5,7 +5,7 @@
 #include "reports/import/import_record.h"
 #include "sim/base/exit_codes.h"
 #include "sim/base/utf16.h"
-#include "sim/os/gunzip.h"
+#include "sim/os/inflate.h"
 #include "sim/zeebe/formats/bytes_io.h"
 #include "sim/zeebe/formats/json_value.h"
 

@@ -3,7 +3,7 @@
 
 #include "reports/import/import_record.h"
 #include "sim/base/exit_codes.h"
-#include "sim/os/gunzip.h"
+#include "sim/os/inflate.h"
 #include "sim/os/input_files.h"
 #include "sim/zeebe/formats/audit_files.h"
 #include "sim/zeebe/formats/dump_records.h"

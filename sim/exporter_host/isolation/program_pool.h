@@ -1,8 +1,8 @@
 /* Idle processes of programs, kept from one run of a worker to its next. Starting a JVM or an
  * interpreter costs more than a short run does.
  *
- * Only `waggle plugin` switches this on. Its findings are confirmed in new processes, because a
- * reused one keeps its globals and its environment. */
+ * Only `waggle test` and `waggle fuzz` switch this on. Their findings are confirmed in new
+ * processes, because a reused one keeps its globals and its environment. */
 #ifndef SIM_EXPORTER_HOST_PROGRAM_POOL_H
 #define SIM_EXPORTER_HOST_PROGRAM_POOL_H
 

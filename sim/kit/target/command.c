@@ -1,4 +1,4 @@
-/* Runs plans for `waggle plugin`: as files in its folder, on the workers of an ordinary sweep. */
+/* Runs plans for `waggle test` and `waggle fuzz`: as files, on the workers of an ordinary sweep. */
 #include "sim/kit/target/command.h"
 
 #include "reports/findings/replay_line.h"

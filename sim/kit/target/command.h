@@ -1,4 +1,4 @@
-/* What the parts of `waggle plugin` share: the options and state of one command. */
+/* What the parts of `waggle test` and `waggle fuzz` share: the options and state of one command. */
 #ifndef SIM_KIT_TARGET_COMMAND_H
 #define SIM_KIT_TARGET_COMMAND_H
 

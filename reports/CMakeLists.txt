@@ -1,5 +1,5 @@
-wg_folder_library(wg_reports OPTIMIZE g SUBFOLDERS compare figures findings overview verdict why
-                  DEPS sim_base wg_dumps PkgConfig::JANSSON m)
+wg_folder_library(wg_reports OPTIMIZE g SUBFOLDERS compare figures findings overview stored verdict
+                  why DEPS sim_base wg_dumps PkgConfig::JANSSON m)
 add_subdirectory(import)
 add_subdirectory(html)
 add_subdirectory(dumps)

@@ -1,8 +1,7 @@
 /* See moment.h. */
 #include "reports/moment.h"
 
-#include "reports/fields.h"
-#include "reports/result_json.h"
+#include "reports/stored/members.h"
 #include "sim/base/memory.h"
 
 #include <inttypes.h>
@@ -12,11 +11,8 @@
 #define MOMENTS_NAMED 3u
 #define TENTH_NS 100000000
 
-static const struct {
-    const char *key, *words;
-} timers[WG_TIMERS] = {{"before_backup_ns", "before the next backup"},
-                       {"after_burst_ns", "after a burst"},
-                       {"after_distribution_ns", "after a distribution"}};
+static const char *const timer_words[WG_TIMERS] = {"before the next backup", "after a burst",
+                                                   "after a distribution"};
 
 void wg_moment_add(struct wg_run_result *run, const char *name, int64_t at_ns, int64_t earliest_ns,
                    int64_t latest_ns) {
@@ -30,35 +26,20 @@ void wg_moments_free(struct wg_run_result *run) {
         &(struct wg_run_result){.moments = run->moments, .moment_count = run->moment_count});
 }
 
-json_t *wg_moments_to_json(const struct wg_run_result *run) {
-    json_t *list = run->moment_count > 0 ? sim_must(json_array()) : NULL;
-    for (uint32_t i = 0; i < run->moment_count; i++) {
-        const struct wg_moment *moment = &run->moments[i];
-        json_array_append_new(list,
-                              json_pack("{s:o, s:I, s:I, s:I}", "name", wg_json_text(moment->name),
-                                        "at_ns", (json_int_t)moment->at_ns, "earliest_ns",
-                                        (json_int_t)moment->earliest_ns, "latest_ns",
-                                        (json_int_t)moment->latest_ns));
-        for (uint32_t k = 0; k < WG_TIMERS; k++) {
-            if (moment->distance_ns[k] > 0) {
-                json_object_set_new(json_array_get(list, i), timers[k].key,
-                                    json_integer(moment->distance_ns[k]));
-            }
-        }
-    }
-    return list;
-}
+#define OWNER struct wg_moment
+const struct wg_shape wg_moment_shape = SHAPE(
+    {FIELD(name), OR_EMPTY},
+    {FIELD(at_ns), NATURAL},
+    {FIELD(earliest_ns), NATURAL},
+    {FIELD(latest_ns), NATURAL},
+    {NAMED("before_backup_ns", distance_ns[WG_TIMER_BACKUP]), OPTIONAL, NATURAL},
+    {NAMED("after_burst_ns", distance_ns[WG_TIMER_BURST]), OPTIONAL, NATURAL},
+    {NAMED("after_distribution_ns", distance_ns[WG_TIMER_DISTRIBUTION]), OPTIONAL, NATURAL});
+#undef OWNER
 
-void wg_moments_from_json(const json_t *list, struct wg_run_result *run) {
-    for (size_t i = 0; i < json_array_size(list); i++) {
-        const json_t *entry = json_array_get(list, i);
-        wg_moment_add(run, wg_text_field(entry, "name"), (int64_t)wg_count_field(entry, "at_ns"),
-                      (int64_t)wg_count_field(entry, "earliest_ns"),
-                      (int64_t)wg_count_field(entry, "latest_ns"));
-        for (uint32_t k = 0; k < WG_TIMERS; k++) {
-            run->moments[i].distance_ns[k] = (int64_t)wg_count_field(entry, timers[k].key);
-        }
-    }
+json_t *wg_moments_to_json(const struct wg_run_result *run) {
+    uint32_t count = run->moment_count;
+    return count > 0 ? wg_shape_write_all(&wg_moment_shape, run->moments, count) : nullptr;
 }
 
 /* Rounds down, so that a moment just before a timer's tick does not look like the tick. */
@@ -106,7 +87,7 @@ struct wg_phrase wg_relative_moment(const struct wg_run_result *run, const char 
                           : is_repeated && distances[WG_TIMER_BURST] == 0 ? WG_TIMER_DISTRIBUTION
                                                                           : WG_TIMER_BURST;
     return distances[timer] > 0
-               ? wg_phrase("%s %s", wg_span(distances[timer]).text, timers[timer].words)
+               ? wg_phrase("%s %s", wg_span(distances[timer]).text, timer_words[timer])
                : (struct wg_phrase){""};
 }
 

@@ -23,7 +23,6 @@ void wg_moment_add(struct wg_run_result *run, const char *name, int64_t at_ns, i
 void wg_moments_free(struct wg_run_result *run);
 /* A new reference; NULL if the run has none. */
 struct json_t *wg_moments_to_json(const struct wg_run_result *run);
-void wg_moments_from_json(const struct json_t *list, struct wg_run_result *run);
 
 /* "44.8 s", or "470 s": in seconds, which `at` accepts and which can be compared with a period. */
 struct wg_phrase wg_moment_time(int64_t ns);

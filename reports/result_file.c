@@ -29,7 +29,7 @@ static bool is_hash(const json_t *value) {
     return text != NULL && strlen(text) == 16 && strspn(text, "0123456789abcdef") == 16;
 }
 
-static bool read_run(const json_t *object, struct wg_run_result *ret_run) {
+static bool read_run(json_t *object, struct wg_run_result *ret_run) {
     bool good = json_is_string(json_object_get(object, "scenario")) &&
                 is_hash(json_object_get(object, "hash")) &&
                 is_hash(json_object_get(object, "claim_hash")) &&
@@ -73,7 +73,7 @@ struct reader {
     size_t gap_count;
 };
 
-static bool add_run(struct reader *reader, const json_t *object) {
+static bool add_run(struct reader *reader, json_t *object) {
     struct wg_result_file *file = reader->file;
     file->runs = sim_must_grow(file->runs, &reader->capacity, (size_t)file->run_count + 1,
                                sizeof *file->runs);

@@ -1,50 +1,18 @@
-/* A run to its JSON object. The names are documented; new ones may be added, none
- * may change. */
-#include "reports/figures/accounting.h"
-#include "reports/figures/availability.h"
-#include "reports/figures/cluster_changes.h"
-#include "reports/findings/evidence.h"
-#include "reports/moment.h"
+/* The members of a run and of its simpler parts, in the order of their keys in JSON. The names are
+ * documented; new ones may be added, and none may change. What is read is not trusted. */
 #include "reports/result_json.h"
+
+#include "reports/fields.h"
 #include "reports/figures/figures.h"
-#include "reports/verdict/actions.h"
-#include "reports/verdict/limits.h"
-#include "reports/scenario_line.h"
-#include "reports/figures/step_times.h"
-#include "reports/verdict/steps.h"
+#include "reports/findings/evidence.h"
+#include "reports/stored/members.h"
+#include "reports/stored/upgrade.h"
 #include "reports/text.h"
-#include "reports/figures/usage.h"
-#include "reports/verdict/untested.h"
-#include "reports/verdict/warnings.h"
+#include "reports/verdict/limits.h"
 #include "sim/base/memory.h"
 #include "sim/base/offload.h"
 
-#include <inttypes.h>
-#include <jansson.h>
 #include <stdlib.h>
-#include <string.h>
-
-static void set(json_t *object, const char *key, json_t *value) {
-    if (json_object_set_new(object, key, sim_must(value)) != 0) {
-        sim_out_of_memory();
-    }
-}
-
-static void add(json_t *array, json_t *value) {
-    if (json_array_append_new(array, sim_must(value)) != 0) {
-        sim_out_of_memory();
-    }
-}
-
-static json_t *number(uint64_t value) {
-    return json_integer((json_int_t)value);
-}
-
-static json_t *hex(uint64_t value) {
-    char text[20];
-    snprintf(text, sizeof text, "%016" PRIx64, value);
-    return json_string(text);
-}
 
 json_t *wg_json_text(const char *text) {
     if (text == NULL) {
@@ -64,468 +32,388 @@ json_t *wg_json_text(const char *text) {
     return value;
 }
 
-/* Fields that do not apply are left out. */
-static void set_reason(json_t *object, const struct wg_result_violation *violation) {
-    set(object, "reason", wg_json_text(violation->reason));
-    if (violation->position > 0) {
-        set(object, "position", json_integer(violation->position));
-    }
-    if (violation->index > 0) {
-        set(object, "index", json_integer(violation->index));
-    }
-    if (violation->record_type != NULL) {
-        set(object, "record_type", wg_json_text(violation->record_type));
-    }
-    wg_line_to_json(violation->line, object);
-    const char *const texts[][2] = {
-        {"cause", violation->cause},       {"defect_of", violation->defect_of},
-        {"location", violation->location}, {"table", violation->table},
-        {"key", violation->key},           {"column", violation->column},
-        {"row", violation->row},           {"field", violation->field},
-        {"role", violation->role}};
-    for (size_t i = 0; i < sizeof texts / sizeof *texts; i++) {
-        if (texts[i][1] != NULL) {
-            set(object, texts[i][0], wg_json_text(texts[i][1]));
-        }
-    }
-    if (violation->rows > 0) {
-        set(object, "rows", number(violation->rows));
-    }
-    if (violation->count > 0) {
-        set(object, "count", number(violation->count));
-    }
-    if (violation->bound.subject != NULL) {
-        set(object, "subject", wg_json_text(violation->bound.subject));
-        set(object, "unit", wg_json_text(violation->bound.unit));
-        set(object, "value", number(violation->bound.value));
-        set(object, "limit", number(violation->bound.limit));
-    }
-    if (violation->bound.leading_cause != NULL) {
-        set(object, "leading_cause", wg_json_text(violation->bound.leading_cause));
+/* --- checks ----------------------------------------------------------------------------------- */
+
+static void read_defect(const json_t *object, void *owner) {
+    struct wg_result_violation *violation = owner;
+    const char *release = json_string_value(json_object_get(object, "defect_of"));
+    if (violation->cause != nullptr && release != nullptr) {
+        violation->defect_of = sim_must_copy(release);
     }
 }
 
-static json_t *violations(const struct wg_run_result *result) {
-    json_t *list = sim_must(json_array());
-    for (uint32_t i = 0; i < result->violation_count; i++) {
-        const struct wg_result_violation *violation = &result->violations[i];
-        json_t *object = sim_must(json_object());
-        set(object, "invariant", wg_json_text(violation->invariant));
-        set(object, "blame", wg_json_text(violation->blame));
-        set(object, "at_ns", json_integer(violation->at_ns));
-        set(object, "partition", number(violation->partition));
-        set(object, "exporter", wg_json_text(violation->exporter));
-        set(object, "message", wg_json_text(violation->message));
-        set(object, "expected", json_boolean(violation->expected));
-        set(object, "tolerated", wg_json_text(violation->tolerated));
-        set_reason(object, violation);
-        add(list, object);
-    }
-    return list;
-}
+#define OWNER struct wg_result_violation
+static const struct wg_shape violation_shape = SHAPE(
+    {FIELD(invariant), REQUIRED},
+    {FIELD(blame), REQUIRED},
+    {FIELD(at_ns), EXACT},
+    {FIELD(partition)},
+    {FIELD(exporter)},
+    {FIELD(message)},
+    {FIELD(expected)},
+    {FIELD(tolerated)},
+    {FIELD(reason)},
+    {FIELD(position), OPTIONAL, NATURAL, EXACT},
+    {FIELD(index), OPTIONAL, NATURAL, EXACT},
+    {FIELD(record_type), OPTIONAL},
+    {SCENARIO_LINE(line)},
+    {FIELD(cause), OPTIONAL},
+    {FIELD(defect_of), OPTIONAL, .read = read_defect},
+    {FIELD(location), OPTIONAL},
+    {FIELD(table), OPTIONAL},
+    {FIELD(key), OPTIONAL},
+    {FIELD(column), OPTIONAL},
+    {FIELD(row), OPTIONAL},
+    {FIELD(field), OPTIONAL},
+    {FIELD(role), OPTIONAL},
+    {FIELD(rows), OPTIONAL},
+    {FIELD(count), OPTIONAL},
+    {NAMED("subject", bound.subject), OPTIONAL},
+    {NAMED("unit", bound.unit), WITH(bound.subject)},
+    {NAMED("value", bound.value), WITH(bound.subject), EXACT},
+    {NAMED("limit", bound.limit), WITH(bound.subject), EXACT},
+    {NAMED("leading_cause", bound.leading_cause), OPTIONAL});
+#undef OWNER
+
+static const char *code_name(uint32_t code) { return sim_unchecked_name(code); }
+
+#define OWNER struct wg_result_not_checked
+static const struct wg_shape not_checked_shape = SHAPE(
+    {FIELD(check), REQUIRED},
+    {FIELD(exporter)},
+    {FIELD(reason), REQUIRED},
+    {CHOICE("code", code), NAMES_BY(code_name, SIM_UNCHECKED_COUNT), OPTIONAL},
+    {FIELD(count)},
+    {FIELD(evaluations), OPTIONAL});
+#undef OWNER
 
 json_t *wg_not_checked_to_json(const struct wg_result_not_checked *entry) {
-    json_t *object = sim_must(json_object());
-    set(object, "check", wg_json_text(entry->check));
-    set(object, "exporter", wg_json_text(entry->exporter));
-    set(object, "reason", wg_json_text(entry->reason));
-    if (entry->code != SIM_UNCHECKED_OTHER) {
-        set(object, "code", wg_json_text(sim_unchecked_name(entry->code)));
-    }
-    set(object, "count", number(entry->count));
-    if (entry->evaluations > 0) {
-        set(object, "evaluations", number(entry->evaluations));
-    }
-    return object;
+    return wg_shape_write(&not_checked_shape, entry);
 }
 
-static json_t *not_checked(const struct wg_result_not_checked *entries, uint32_t count) {
-    json_t *list = sim_must(json_array());
-    for (uint32_t i = 0; i < count; i++) {
-        add(list, wg_not_checked_to_json(&entries[i]));
-    }
-    return list;
-}
+/* --- measurements ----------------------------------------------------------------------------- */
 
 json_t *wg_causes_to_json(const uint64_t *causes) {
     json_t *object = sim_must(json_object());
     for (uint32_t i = 0; i < WG_CAUSE_COUNT; i++) {
         if (causes[i] > 0 || i < WG_CAUSES_ALWAYS_WRITTEN) {
-            set(object, wg_cause_name(i), number(causes[i]));
+            json_object_set_new(object, wg_cause_name(i), json_integer((json_int_t)causes[i]));
         }
     }
     return object;
-}
-
-static json_t *loss(const struct wg_result_loss *lost) {
-    json_t *object = sim_must(json_object());
-    set(object, "count", number(lost->count));
-    set(object, "acknowledged", number(lost->acknowledged));
-    set(object, "first", json_integer(lost->first));
-    set(object, "last", json_integer(lost->last));
-    return object;
-}
-
-static json_t *latencies(const struct wg_run_result *result) {
-    json_t *list = sim_must(json_array());
-    for (uint32_t i = 0; i < result->latency_count; i++) {
-        const struct wg_result_latency *latency = &result->latencies[i];
-        json_t *object = sim_must(json_object());
-        set(object, "exporter", wg_json_text(latency->exporter));
-        set(object, "until", json_string(latency->unseen ? "acknowledged" : "stored"));
-        set(object, "records", number(latency->records));
-        set(object, "median_ns", json_integer(latency->median_ns));
-        set(object, "p99_ns", json_integer(latency->p99_ns));
-        set(object, "max_ns", json_integer(latency->max_ns));
-        set(object, "histogram", wg_json_text(latency->histogram));
-        if (latency->incidents + latency->unmarked_incidents > 0) {
-            set(object, "incidents",
-                json_pack("{s:o, s:o, s:I}", "marked", number(latency->incidents), "unmarked",
-                          number(latency->unmarked_incidents), "max_ns",
-                          (json_int_t)latency->incident_max_ns));
-        }
-        add(list, object);
-    }
-    return list;
 }
 
 void wg_ratios_to_json(const struct wg_duplicate_ratios *ratios, json_t *object) {
-    uint64_t per_delivery = wg_per_million(ratios->again, ratios->deliveries);
-    uint64_t per_record = wg_per_million(ratios->copies, ratios->records);
     char text[40];
-    wg_format_ratio(per_delivery, text, sizeof text);
-    set(object, "per_delivery", json_string(text));
-    wg_format_ratio(per_record, text, sizeof text);
-    set(object, "per_record", ratios->per_record_unknown ? json_null() : json_string(text));
+    wg_format_ratio(wg_per_million(ratios->again, ratios->deliveries), text, sizeof text);
+    json_object_set_new(object, "per_delivery", json_string(text));
+    wg_format_ratio(wg_per_million(ratios->copies, ratios->records), text, sizeof text);
+    json_object_set_new(object, "per_record",
+                        ratios->per_record_unknown ? json_null() : json_string(text));
 }
 
-/* A row of an earlier version is written as it was read: that version counted none of this. */
-static void add_figures(const struct wg_run_result *result, uint32_t i, json_t *row) {
-    struct wg_duplicate_ratios ratios = {0};
-    if (result->export_figures == NULL) {
-        json_object_del(json_object_get(row, "causes"), "restore");
-        return;
-    }
-    wg_duplicate_ratios_add(&ratios, result, i);
-    wg_ratios_to_json(&ratios, row);
-    wg_figures_to_json(&result->export_figures[i], row);
+static json_t *causes_of(const void *owner) {
+    const struct wg_result_export *row = owner;
+    return wg_causes_to_json(row->causes);
 }
 
-static json_t *added_part(const struct wg_result_export *export) {
-    return json_pack("{s:o, s:o, s:o, s:o}", "delivered", number(export->added.delivered), "count",
-                     number(export->added.duplicates), "stored", number(export->added.stored),
-                     "stored_again", number(export->added.stored_again));
+static bool is_listed(const void *owner) {
+    const struct wg_result_export *row = owner;
+    return row->sink == WG_SINK_TOLD;
 }
 
-static json_t *duplicates(const struct wg_run_result *result) {
-    json_t *list = sim_must(json_array());
-    for (uint32_t i = 0; i < result->export_count; i++) {
-        const struct wg_result_export *export = &result->exports[i];
-        json_t *object = sim_must(json_object());
-        set(object, "exporter", wg_json_text(export->exporter));
-        set(object, "partition", number(export->partition));
-        set(object, "sink", json_string(wg_sink_name(export->sink)));
-        if (export->sink == WG_SINK_TOLD) {
-            set(object, "stored", number(export->stored));
-            set(object, "stored_again", number(export->stored_again));
-        }
-        set(object, "accepted", number(export->accepted));
-        set(object, "delivered", number(export->delivered));
-        set(object, "count", number(export->duplicates));
-        set(object, "bursts", number(export->bursts));
-        set(object, "longest_burst", number(export->longest_burst));
-        if (export->largest_backlog > 0) {
-            set(object, "largest_backlog", number(export->largest_backlog));
-        }
-        set(object, "causes", wg_causes_to_json(export->causes));
-        if (export->lost.count > 0) {
-            set(object, "lost", loss(&export->lost));
-        }
-        if (export->added.delivered + export->added.stored > 0) {
-            set(object, "added", added_part(export));
-        }
-        add_figures(result, i, object);
-        add(list, object);
-    }
-    return list;
+static bool has_added(const void *owner) {
+    const struct wg_result_export *row = owner;
+    return row->added.delivered + row->added.stored > 0;
 }
 
-static json_t *log_bytes(uint64_t peak, uint64_t final) {
-    json_t *object = sim_must(json_object());
-    set(object, "peak", number(peak));
-    set(object, "final", number(final));
-    return object;
+static void limit_to(uint64_t *part, uint64_t whole) { *part = *part < whole ? *part : whole; }
+
+static void limit_added(const json_t *, void *owner) {
+    struct wg_result_export *row = owner;
+    limit_to(&row->added.delivered, row->delivered);
+    limit_to(&row->added.duplicates, row->duplicates);
+    limit_to(&row->added.stored, row->stored);
+    limit_to(&row->added.stored_again, row->stored_again);
 }
 
-static json_t *peak_moment(const struct wg_result_peak *peak) {
-    json_t *object = sim_must(json_object());
-    set(object, "at_ns", json_integer(peak->at_ns));
-    if (peak->held_by != NULL) {
-        set(object, "held_by", wg_json_text(peak->held_by));
-        set(object, "held_bytes", number(peak->held_bytes));
-    }
-    if (peak->outdated_bytes > 0) {
-        set(object, "outdated_positions_bytes", number(peak->outdated_bytes));
-    }
-    if (peak->unsaved_bytes > 0) {
-        set(object, "continuous_backup_bytes", number(peak->unsaved_bytes));
-    }
-    if (peak->removed) {
-        set(object, "removed_from_configuration", json_true());
-    }
-    if (peak->paused) {
-        set(object, "paused", json_true());
-    }
-    if (peak->backup) {
-        set(object, "backup", json_true());
-    }
-    return object;
+#define OWNER struct wg_result_export
+static const struct wg_shape export_shape = SHAPE(
+    {FIELD(exporter), REQUIRED},
+    {FIELD(partition)},
+    {CHOICE("sink", sink), NAMES_BY(wg_sink_name, WG_SINK_COMPARED + 1)},
+    {FIELD(stored), WHEN(is_listed)},
+    {FIELD(stored_again), WHEN(is_listed)},
+    {FIELD(accepted)},
+    {FIELD(delivered)},
+    {NAMED("count", duplicates)},
+    {FIELD(bursts)},
+    {FIELD(longest_burst)},
+    {FIELD(largest_backlog), OPTIONAL},
+    {TALLY("causes", causes), NAMES_BY(wg_cause_name, WG_CAUSE_COUNT), .value = causes_of},
+    {GROUP("lost"), WITH(lost.count), ROWS(
+        {NAMED("count", lost.count)},
+        {NAMED("acknowledged", lost.acknowledged)},
+        {NAMED("first", lost.first), EXACT},
+        {NAMED("last", lost.last), EXACT})},
+    {GROUP("added"), WHEN(has_added), ROWS(
+        {NAMED("delivered", added.delivered)},
+        {NAMED("count", added.duplicates)},
+        {NAMED("stored", added.stored)},
+        {NAMED("stored_again", added.stored_again)})},
+    {CUSTOM, .read = limit_added});
+#undef OWNER
+
+static const char *const latency_ends[] = {[false] = "stored", [true] = "acknowledged"};
+
+static bool has_incidents(const void *owner) {
+    const struct wg_result_latency *latency = owner;
+    return latency->incidents + latency->unmarked_incidents > 0;
 }
+
+#define OWNER struct wg_result_latency
+static const struct wg_shape latency_shape = SHAPE(
+    {FIELD(exporter), REQUIRED},
+    {CHOICE("until", unseen), NAMES(latency_ends)},
+    {FIELD(records)},
+    {FIELD(median_ns)},
+    {FIELD(p99_ns)},
+    {FIELD(max_ns)},
+    {FIELD(histogram)},
+    {GROUP("incidents"), WHEN(has_incidents), ROWS(
+        {NAMED("marked", incidents)},
+        {NAMED("unmarked", unmarked_incidents)},
+        {NAMED("max_ns", incident_max_ns)})});
+#undef OWNER
+
+#define OWNER struct wg_result_retention
+static const struct wg_shape retention_shape = SHAPE(
+    {FIELD(broker)},
+    {FIELD(partition)},
+    {GROUP("log_bytes"), ROWS(
+        {NAMED("peak", log_bytes_peak)},
+        {NAMED("final", log_bytes_final)})},
+    {GROUP("used_bytes"), WITH(peak.known), ROWS(
+        {NAMED("peak", peak.used_bytes)},
+        {NAMED("final", used_bytes_final)})},
+    {GROUP("peak"), KNOWN_BY(peak.known), ROWS(
+        {NAMED("at_ns", peak.at_ns)},
+        {NAMED("held_by", peak.held_by), OPTIONAL},
+        {NAMED("held_bytes", peak.held_bytes), WITH(peak.held_by)},
+        {NAMED("outdated_positions_bytes", peak.outdated_bytes), OPTIONAL},
+        {NAMED("continuous_backup_bytes", peak.unsaved_bytes), OPTIONAL},
+        {NAMED("removed_from_configuration", peak.removed), OPTIONAL},
+        {NAMED("paused", peak.paused), OPTIONAL},
+        {NAMED("backup", peak.backup), OPTIONAL})},
+    {FIELD(lowest_exporter_position), EXACT, .none = INT64_MAX, OR_NULL},
+    {FIELD(held_by)});
+#undef OWNER
 
 json_t *wg_retention_to_json(const struct wg_result_retention *entry) {
-    json_t *object = sim_must(json_object());
-    set(object, "broker", number(entry->broker));
-    set(object, "partition", number(entry->partition));
-    set(object, "log_bytes", log_bytes(entry->log_bytes_peak, entry->log_bytes_final));
-    if (entry->peak.known) {
-        set(object, "used_bytes", log_bytes(entry->peak.used_bytes, entry->used_bytes_final));
-        set(object, "peak", peak_moment(&entry->peak));
-    }
-    set(object, "lowest_exporter_position",
-        entry->lowest_exporter_position == INT64_MAX
-            ? json_null()
-            : json_integer(entry->lowest_exporter_position));
-    set(object, "held_by", wg_json_text(entry->held_by));
-    return object;
+    return wg_shape_write(&retention_shape, entry);
 }
 
-static json_t *retention(const struct wg_run_result *result) {
-    json_t *list = sim_must(json_array());
-    for (uint32_t i = 0; i < result->retention_count; i++) {
-        add(list, wg_retention_to_json(&result->retention[i]));
-    }
-    return list;
-}
+/* --- events ----------------------------------------------------------------------------------- */
 
-static json_t *counters(const struct wg_result_counter *counters, uint32_t count) {
-    json_t *object = sim_must(json_object());
-    for (uint32_t i = 0; i < count; i++) {
-        set(object, counters[i].name, number(counters[i].value));
-    }
-    return object;
-}
+#define OWNER struct wg_result_counter
+static const struct wg_shape counter_shape = SHAPE({FIELD(name)}, {FIELD(value)});
+#undef OWNER
 
-static json_t *answers(const struct wg_run_result *result) {
-    json_t *list = sim_must(json_array());
-    for (uint32_t i = 0; i < result->answer_count; i++) {
-        const struct wg_result_answer *answer = &result->answers[i];
-        json_t *object = sim_must(json_object());
-        set(object, "step", number(answer->step));
-        set(object, "do", wg_json_text(answer->action));
-        set(object, "request", wg_json_text(answer->request));
-        set(object, "broker", answer->broker < 0 ? json_null() : json_integer(answer->broker));
-        set(object, "asked_ns", json_integer(answer->asked_ns));
-        set(object, "at_ns", json_integer(answer->at_ns));
-        set(object, "status", answer->status == 0 ? json_null() : number(answer->status));
-        set(object, "body", wg_json_text(answer->body));
-        set(object, "body_bytes", number(answer->body_bytes));
-        set(object, "times", number(answer->times));
-        add(list, object);
-    }
-    return list;
-}
+#define OWNER struct wg_result_answer
+static const struct wg_shape answer_shape = SHAPE(
+    {FIELD(step)},
+    {NAMED("do", action)},
+    {FIELD(request)},
+    {FIELD(broker), NULL_IF_NEGATIVE},
+    {FIELD(asked_ns)},
+    {FIELD(at_ns)},
+    {FIELD(status), OR_NULL},
+    {FIELD(body)},
+    {FIELD(body_bytes)},
+    {FIELD(times)});
+#undef OWNER
 
-static void set_steps(json_t *object, const struct wg_run_result *result) {
-    if (result->answer_count > 0) {
-        set(object, "answers", answers(result));
-    }
-    if (result->cluster_change_count > 0) {
-        set(object, "cluster_changes", wg_change_costs_to_json(result));
-    }
-    if (result->step_issue_count > 0) {
-        set(object, "step_issues", wg_step_issues_to_json(result));
-    }
-    if (result->warnings.count > 0) {
-        set(object, "warnings", wg_warnings_to_json(&result->warnings));
-    }
-    if (result->untested_count > 0) {
-        set(object, "untested", wg_untested_to_json(result));
-    }
-    if (result->step_time_count > 0) {
-        set(object, "step_times", wg_step_times_to_json(result));
-    }
-    if (result->action_count > 0) {
-        set(object, "actions", wg_actions_to_json(result));
-    }
-}
+#define OWNER struct wg_result_log
+static const struct wg_shape log_shape = SHAPE(
+    {FIELD(exporter), REQUIRED},
+    {FIELD(broker)},
+    {FIELD(partition)},
+    {FIELD(level), REQUIRED},
+    {FIELD(text), REQUIRED},
+    {FIELD(first_ns)},
+    {FIELD(at_ns)},
+    {FIELD(times)});
+#undef OWNER
 
-static void add_scope(const struct wg_run_result *result, json_t *object) {
-    const struct wg_result_cluster *cluster = &result->cluster;
-    if (cluster->version != NULL) {
-        set(object, "cluster",
-            json_pack("{s:s, s:s, s:s*}", "version", cluster->version, "preset", cluster->preset,
-                      "written_for", cluster->written_for));
-    }
-    if (result->scenario_end_ns > 0) {
-        set(object, "scenario_end_ns", json_integer(result->scenario_end_ns));
-    }
-    if (result->added_records > 0) {
-        set(json_object_get(object, "records"), "added", number(result->added_records));
-    }
-    if (result->caveat_count > 0) {
-        json_t *list = sim_must(json_array());
-        for (uint32_t i = 0; i < result->caveat_count; i++) {
-            add(list, wg_json_text(result->caveats[i]));
-        }
-        set(object, "caveats", list);
-    }
-}
+#define OWNER struct wg_result_hit
+static const struct wg_shape hit_shape = SHAPE(
+    {FIELD(fault), REQUIRED},
+    {FIELD(exporter), REQUIRED},
+    {FIELD(partition)},
+    {FIELD(at_ns)},
+    {FIELD(call), REQUIRED},
+    {FIELD(operation), REQUIRED});
+#undef OWNER
 
 json_t *wg_hits_to_json(const struct wg_run_result *result) {
-    json_t *list = sim_must(json_array());
-    for (uint32_t i = 0; i < result->hit_count; i++) {
-        const struct wg_result_hit *hit = &result->hits[i];
-        json_t *object = sim_must(json_object());
-        set(object, "fault", wg_json_text(hit->fault));
-        set(object, "exporter", wg_json_text(hit->exporter));
-        set(object, "partition", number(hit->partition));
-        set(object, "at_ns", json_integer(hit->at_ns));
-        set(object, "call", wg_json_text(hit->call));
-        set(object, "operation", wg_json_text(hit->operation));
-        add(list, object);
-    }
-    return list;
+    return wg_shape_write_all(&hit_shape, result->hits, result->hit_count);
 }
 
-static json_t *logs(const struct wg_run_result *result) {
-    json_t *list = sim_must(json_array());
-    for (uint32_t i = 0; i < result->log_count; i++) {
-        const struct wg_result_log *line = &result->logs[i];
-        json_t *object = sim_must(json_object());
-        set(object, "exporter", wg_json_text(line->exporter));
-        set(object, "broker", number(line->broker));
-        set(object, "partition", number(line->partition));
-        set(object, "level", wg_json_text(line->level));
-        set(object, "text", wg_json_text(line->text));
-        set(object, "first_ns", json_integer(line->first_ns));
-        set(object, "at_ns", json_integer(line->at_ns));
-        set(object, "times", number(line->times));
-        add(list, object);
-    }
-    return list;
+/* --- the run ---------------------------------------------------------------------------------- */
+
+static const char *verdict_name(uint32_t verdict) { return wg_verdict_name(verdict); }
+
+static void limit_added_records(const json_t *, void *owner) {
+    struct wg_run_result *run = owner;
+    limit_to(&run->added_records, run->committed);
 }
 
-static json_t *numbers(const uint64_t *values, uint32_t count) {
-    json_t *list = sim_must(json_array());
-    for (uint32_t i = 0; i < count; i++) {
-        add(list, number(values[i]));
-    }
-    return list;
+static void write_total_figures(const void *run, json_t *object) {
+    struct wg_figures figures = wg_run_figures(run, nullptr);
+    wg_figures_to_json(&figures, object);
 }
 
-static void set_checks(json_t *object, const struct wg_run_result *result) {
-    set(object, "violations", violations(result));
-    if (result->limit_count > 0) {
-        set(object, "limits", wg_limits_to_json(result));
-    }
-    if (result->sink_model != NULL) {
-        set(object, "sink_model", wg_json_text(result->sink_model));
-    }
-    if (result->sink_tables.count > 0) {
-        set(object, "sink_tables", wg_sink_tables_to_json(&result->sink_tables));
-    }
-    if (result->not_checked_count > 0) {
-        set(object, "not_checked", not_checked(result->not_checked, result->not_checked_count));
-    }
-    if (result->excused_count > 0) {
-        set(object, "excused", not_checked(result->excused, result->excused_count));
+/* They are part of the rows of `duplicates`. If they are unknown, so are the duplicates that a
+ * restore has caused. */
+static void write_export_figures(const void *owner, json_t *object) {
+    const struct wg_run_result *run = owner;
+    for (uint32_t i = 0; i < run->export_count; i++) {
+        json_t *row = json_array_get(json_object_get(object, "duplicates"), i);
+        if (run->export_figures == nullptr) {
+            json_object_del(json_object_get(row, "causes"), "restore");
+            continue;
+        }
+        struct wg_duplicate_ratios ratios = {};
+        wg_duplicate_ratios_add(&ratios, run, i);
+        wg_ratios_to_json(&ratios, row);
+        wg_figures_to_json(&run->export_figures[i], row);
     }
 }
 
-static void set_measurements(json_t *object, const struct wg_run_result *result) {
-    set(object, "duplicates", duplicates(result));
-    set(object, "retention", retention(result));
-    if (result->accounting != NULL) {
-        set(object, "accounting", wg_accounting_to_json(result->accounting));
-    }
-    if (result->usage != NULL) {
-        set(object, "usage", wg_usage_to_json(result->usage));
-    }
-    if (result->availability != NULL) {
-        set(object, "availability", wg_availability_to_json(result->availability));
-    }
-    if (result->latency_count > 0) {
-        set(object, "latency", latencies(result));
+static void read_export_figures(const json_t *object, void *owner) {
+    struct wg_run_result *run = owner;
+    const json_t *rows = json_object_get(object, "duplicates");
+    if (json_object_get(json_array_get(rows, 0), "figures") != nullptr) {
+        run->export_figures = sim_must_alloc(run->export_count * sizeof *run->export_figures);
+        for (uint32_t i = 0; i < run->export_count; i++) {
+            run->export_figures[i] = wg_figures_from_json(json_array_get(rows, i));
+        }
     }
 }
+
+static const struct wg_shape figures_shape = {.size = sizeof(struct wg_figures),
+                                              .members = (const struct wg_member[]){{}}};
+
+static json_t *limits_of(const void *run) { return wg_limits_to_json(run); }
+
+static void read_limits(const json_t *object, void *run) {
+    wg_limits_from_json(json_object_get(object, "limits"), run);
+}
+
+static json_t *tables_of(const void *owner) {
+    const struct wg_run_result *run = owner;
+    return wg_sink_tables_to_json(&run->sink_tables);
+}
+
+static void read_tables(const json_t *object, void *owner) {
+    struct wg_run_result *run = owner;
+    run->sink_tables = wg_sink_tables_from_json(json_object_get(object, "sink_tables"));
+}
+
+static void read_evidence(const json_t *object, void *owner) {
+    struct wg_run_result *run = owner;
+    run->evidence = wg_evidence_from_json(json_object_get(object, "evidence"));
+}
+
+#define OWNER struct wg_run_result
+const struct wg_shape wg_run_shape = SHAPE(
+    {FIELD(scenario), .home = WG_HOME_HEAP},
+    {NAMED("path", scenario_path), .home = WG_HOME_HEAP},
+    {FIELD(seed), EXACT},
+    {CHOICE("verdict", verdict), NAMES_BY(verdict_name, WG_SKIPPED + 1), REQUIRED},
+    {FIELD(error)},
+    {HASH(hash)},
+    {HASH(claim_hash)},
+    {FIELD(sim_ns), EXACT},
+    {FIELD(events)},
+    {GROUP("records"), ROWS(
+        {FIELD(committed)},
+        {FIELD(exported)},
+        {FIELD(duplicates)},
+        {NAMED("added", added_records), OPTIONAL},
+        {CUSTOM, .read = limit_added_records})},
+    {GROUP("cluster"), WITH(cluster.version), ROWS(
+        {NAMED("version", cluster.version), OR_EMPTY},
+        {NAMED("preset", cluster.preset), OR_EMPTY},
+        {NAMED("written_for", cluster.written_for), OPTIONAL})},
+    {FIELD(scenario_end_ns), OPTIONAL, NATURAL, EXACT},
+    {LIST("caveats", caveats, caveat_count, wg_text_shape), OPTIONAL},
+    {CUSTOM, .write = write_total_figures},
+    {GROUP("log_bytes"), ROWS(
+        {NAMED("peak", log_bytes_peak)},
+        {NAMED("final", log_bytes_final)})},
+    {LIST("violations", violations, violation_count, violation_shape)},
+    {LIST("limits", limits, limit_count, wg_limit_shape), OPTIONAL, .value = limits_of,
+     .read = read_limits},
+    {FIELD(sink_model), OPTIONAL},
+    {DERIVED("sink_tables", tables_of), WITH(sink_tables.count), .read = read_tables},
+    {LIST("not_checked", not_checked, not_checked_count, not_checked_shape), OPTIONAL},
+    {LIST("excused", excused, excused_count, not_checked_shape), OPTIONAL},
+    {LIST("fault_hits", hits, hit_count, hit_shape), OPTIONAL},
+    {POINTER(evidence, wg_evidence_shape), .read = read_evidence},
+    {LIST("duplicates", exports, export_count, export_shape)},
+    {LIST(nullptr, export_figures, export_count, figures_shape), .write = write_export_figures,
+     .read = read_export_figures},
+    {LIST("retention", retention, retention_count, retention_shape)},
+    {POINTER(accounting, wg_accounting_shape)},
+    {POINTER(usage, wg_usage_shape)},
+    {POINTER(availability, wg_availability_shape)},
+    {LIST("latency", latencies, latency_count, latency_shape), OPTIONAL},
+    {COUNTERS(counters, counter_count, counter_shape)},
+    {COUNTERS(coverage, coverage_count, counter_shape), OPTIONAL},
+    {LIST("situations", situations, situation_count, wg_count_shape), OPTIONAL,
+     .home = WG_HOME_RARELY_READ},
+    {LIST("judged", judged, judged_count, wg_count_shape), WITH(situation_count),
+     .home = WG_HOME_RARELY_READ},
+    {COUNTERS(metrics, metric_count, counter_shape), .home = WG_HOME_RARELY_READ},
+    {LIST("answers", answers, answer_count, answer_shape), OPTIONAL},
+    {LIST("cluster_changes", cluster_changes, cluster_change_count, wg_change_cost_shape),
+     OPTIONAL},
+    {LIST("step_issues", step_issues, step_issue_count, wg_step_issue_shape), OPTIONAL},
+    {LIST("warnings", warnings.all, warnings.count, wg_warning_shape), OPTIONAL},
+    {LIST("untested", untested, untested_count, wg_untested_shape), OPTIONAL,
+     .skips_invalid = true},
+    {LIST("step_times", step_times, step_time_count, wg_step_time_shape), OPTIONAL},
+    {LIST("actions", actions, action_count, wg_action_shape), OPTIONAL, .skips_invalid = true},
+    {FIELD(question), OPTIONAL},
+    {LIST("moments", moments, moment_count, wg_moment_shape), OPTIONAL},
+    {FIELD(drawn), OPTIONAL},
+    {NAMED("skipped_on_request", is_skipped_on_request), OPTIONAL},
+    {FIELD(more_skipped), OPTIONAL},
+    {FIELD(retries), OPTIONAL},
+    {FIELD(retries_alike), WITH(retries)},
+    {LIST("logs", logs, log_count, log_shape), OPTIONAL},
+    {FIELD(logs_dropped), WITH(log_count)},
+    {FIELD(stopped), OPTIONAL},
+    {FIELD(replay), .home = WG_HOME_HEAP});
+#undef OWNER
 
 json_t *wg_run_result_to_json(const struct wg_run_result *result) {
-    json_t *object = sim_must(json_object());
-    set(object, "scenario", wg_json_text(result->scenario));
-    set(object, "path", wg_json_text(result->scenario_path));
-    set(object, "seed", number(result->seed));
-    set(object, "verdict", json_string(wg_verdict_name(result->verdict)));
-    set(object, "error", wg_json_text(result->error));
-    set(object, "hash", hex(result->hash));
-    set(object, "claim_hash", hex(result->claim_hash));
-    set(object, "sim_ns", json_integer(result->sim_ns));
-    set(object, "events", number(result->events));
-    json_t *records = sim_must(json_object());
-    set(records, "committed", number(result->committed));
-    set(records, "exported", number(result->exported));
-    set(records, "duplicates", number(result->duplicates));
-    set(object, "records", records);
-    add_scope(result, object);
-    struct wg_figures figures = wg_run_figures(result, NULL);
-    wg_figures_to_json(&figures, object);
-    set(object, "log_bytes", log_bytes(result->log_bytes_peak, result->log_bytes_final));
-    set_checks(object, result);
-    if (result->hit_count > 0) {
-        set(object, "fault_hits", wg_hits_to_json(result));
-    }
-    if (result->evidence != NULL) {
-        set(object, "evidence", wg_evidence_to_json(result->evidence));
-    }
-    set_measurements(object, result);
-    set(object, "counters", counters(result->counters, result->counter_count));
-    if (result->coverage_count > 0) {
-        set(object, "coverage", counters(result->coverage, result->coverage_count));
-    }
-    if (result->situation_count > 0) {
-        set(object, "situations", numbers(result->situations, result->situation_count));
-        set(object, "judged", numbers(result->judged, result->judged_count));
-    }
     sim_offload_touch(result->metrics);
-    set(object, "metrics", counters(result->metrics, result->metric_count));
-    set_steps(object, result);
-    if (result->question != NULL) {
-        set(object, "question", wg_json_text(result->question));
+    return wg_shape_write(&wg_run_shape, result);
+}
+
+bool wg_run_result_from_json(json_t *object, struct wg_run_result *ret_result) {
+    *ret_result = (struct wg_run_result){};
+    if (!json_is_integer(json_object_get(object, "seed"))) {
+        return false;
     }
-    if (result->moment_count > 0) {
-        set(object, "moments", wg_moments_to_json(result));
+    wg_result_upgrade(object);
+    if (!wg_shape_read(&wg_run_shape, object, ret_result)) {
+        wg_run_result_done(ret_result);
+        return false;
     }
-    if (result->drawn) {
-        set(object, "drawn", json_true());
-    }
-    if (result->is_skipped_on_request) {
-        set(object, "skipped_on_request", json_true());
-    }
-    if (result->more_skipped > 0) {
-        set(object, "more_skipped", number(result->more_skipped));
-    }
-    if (result->retries > 0) {
-        set(object, "retries", number(result->retries));
-        set(object, "retries_alike", number(result->retries_alike));
-    }
-    if (result->log_count > 0) {
-        set(object, "logs", logs(result));
-        set(object, "logs_dropped", number(result->logs_dropped));
-    }
-    if (result->stopped != NULL) {
-        set(object, "stopped", wg_json_text(result->stopped));
-    }
-    set(object, "replay", wg_json_text(result->replay));
-    return object;
+    return true;
 }
 
 char *wg_run_result_to_line(const struct wg_run_result *result) {
@@ -533,4 +421,11 @@ char *wg_run_result_to_line(const struct wg_run_result *result) {
     char *line = sim_must(json_dumps(object, JSON_COMPACT));
     json_decref(object);
     return line;
+}
+
+bool wg_run_result_from_line(const char *line, size_t len, struct wg_run_result *ret_result) {
+    json_t *object = json_loadb(line, len, JSON_REJECT_DUPLICATES, nullptr);
+    bool good = object != nullptr && wg_run_result_from_json(object, ret_result);
+    json_decref(object);
+    return good;
 }

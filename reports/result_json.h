@@ -19,8 +19,9 @@ struct json_t *wg_not_checked_to_json(const struct wg_result_not_checked *entry)
 struct json_t *wg_retention_to_json(const struct wg_result_retention *entry);
 /* Sets `per_delivery` and `per_record` in the object. */
 void wg_ratios_to_json(const struct wg_duplicate_ratios *ratios, struct json_t *object);
-/* Fills *ret_result, which the caller frees; false when it is not such an object. */
-bool wg_run_result_from_json(const struct json_t *object, struct wg_run_result *ret_result);
+/* Upgrades the object in place (stored/upgrade.h) and fills *ret_result, which the caller frees.
+ * Returns false if it is not such an object. */
+bool wg_run_result_from_json(struct json_t *object, struct wg_run_result *ret_result);
 
 /* One line without the newline, freed by the caller. */
 char *wg_run_result_to_line(const struct wg_run_result *result);

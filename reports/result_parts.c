@@ -1,18 +1,7 @@
 /* One walk over everything that a result owns serves both to free it and to move it to a file. */
 #include "reports/result_parts.h"
 
-#include "reports/figures/accounting.h"
-#include "reports/figures/availability.h"
-#include "reports/figures/cluster_changes.h"
-#include "reports/figures/step_times.h"
-#include "reports/figures/usage.h"
-#include "reports/findings/evidence.h"
-#include "reports/moment.h"
-#include "reports/verdict/actions.h"
-#include "reports/verdict/limits.h"
-#include "reports/verdict/steps.h"
-#include "reports/verdict/untested.h"
-#include "reports/verdict/warnings.h"
+#include "reports/stored/shape.h"
 #include "sim/base/memory.h"
 #include "sim/base/text.h"
 
@@ -36,152 +25,53 @@ static bool is_listed(const struct owned *owned, const void *block) {
 }
 
 static void own(struct owned *owned, void *member, size_t size, size_t alignment) {
-    void *block;
-    memcpy((void *)&block, member, sizeof block);
-    if (is_listed(owned, block)) {
-        size_t offset = (owned->bytes + alignment - 1) / alignment * alignment;
-        owned->all =
-            sim_must_grow(owned->all, &owned->capacity, owned->count + 1, sizeof *owned->all);
-        owned->all[owned->count++] = (struct owned_block){member, block, size, offset};
-        owned->bytes = offset + size;
+    size_t offset = (owned->bytes + alignment - 1) / alignment * alignment;
+    owned->all = sim_must_grow(owned->all, &owned->capacity, owned->count + 1, sizeof *owned->all);
+    owned->all[owned->count++] = (struct owned_block){member, *(void **)member, size, offset};
+    owned->bytes = offset + size;
+}
+
+static void own_members(struct owned *owned, const struct wg_shape *shape, char *owner,
+                        enum wg_member_home home);
+
+static void own_items(struct owned *owned, const struct wg_shape *shape, void *member,
+                      uint32_t count) {
+    char *items = *(char **)member;
+    if (is_listed(owned, items)) {
+        bool has_blocks = !shape->is_scalar || shape->members->type == WG_MEMBER_TEXT;
+        for (uint32_t i = 0; has_blocks && i < count; i++) {
+            own_members(owned, shape, items + i * shape->size, WG_HOME_FILE);
+        }
+        own(owned, member, count * shape->size, sizeof(uint64_t));
     }
 }
 
-#define OWN_TEXT(text)                                                                             \
-    own(owned, (void *)&(text), is_listed(owned, text) ? strlen(text) + 1 : 0, sizeof(char))
-#define OWN_ARRAY(array, count)                                                                    \
-    own(owned, (void *)&(array), (count) * sizeof *(array), sizeof(uint64_t))
-/* Runs its body for each element, and then adds the array itself. */
-#define OWN_EACH(array, count, ...)                                                                \
-    do {                                                                                           \
-        for (uint32_t i = 0, end = is_listed(owned, array) ? (count) : 0; i < end; i++) {          \
-            __typeof__(array) each = &(array)[i];                                                  \
-            __VA_ARGS__;                                                                           \
-        }                                                                                          \
-        OWN_ARRAY(array, count);                                                                   \
-    } while (false)
-
-static void own_violation(struct owned *owned, struct wg_result_violation *violation) {
-    char **texts[] = {&violation->invariant,   &violation->blame,
-                      &violation->message,     &violation->exporter,
-                      &violation->tolerated,   &violation->reason,
-                      &violation->cause,       &violation->defect_of,
-                      &violation->record_type, &violation->location,
-                      &violation->table,       &violation->key,
-                      &violation->column,      &violation->field,
-                      &violation->role,        &violation->row,
-                      &violation->bound.unit,  &violation->bound.subject,
-                      &violation->bound.leading_cause};
-    for (size_t i = 0; i < sizeof texts / sizeof *texts; i++) {
-        OWN_TEXT(*texts[i]);
+static void own_members(struct owned *owned, const struct wg_shape *shape, char *owner,
+                        enum wg_member_home home) {
+    WG_FOR_MEMBERS(each, shape) {
+        void *at = owner + each->offset;
+        if (each->home != home) {
+            continue;
+        }
+        if (each->type == WG_MEMBER_TEXT && is_listed(owned, *(char **)at)) {
+            own(owned, at, strlen(*(char **)at) + 1, sizeof(char));
+        } else if (each->type == WG_MEMBER_STRUCT) {
+            own_members(owned, each->shape, at, WG_HOME_FILE);
+        } else if (each->type == WG_MEMBER_POINTER) {
+            own_items(owned, each->shape, at, 1);
+        } else if (each->type == WG_MEMBER_LIST || each->type == WG_MEMBER_COUNTERS) {
+            own_items(owned, each->shape, at, *(uint32_t *)(void *)(owner + each->count_offset));
+        }
     }
-}
-
-static void own_unchecked(struct owned *owned, struct wg_result_not_checked *entry) {
-    OWN_TEXT(entry->check);
-    OWN_TEXT(entry->reason);
-    OWN_TEXT(entry->exporter);
-}
-
-static void own_evidence(struct owned *owned, struct wg_evidence *evidence) {
-    size_t index = 0;
-    for (char **text; (text = wg_evidence_next_string(evidence, &index)) != NULL;) {
-        OWN_TEXT(*text);
-    }
-}
-
-static void own_checks(struct owned *owned, struct wg_run_result *run) {
-    OWN_EACH(run->violations, run->violation_count, own_violation(owned, each));
-    OWN_EACH(run->not_checked, run->not_checked_count, own_unchecked(owned, each));
-    OWN_EACH(run->excused, run->excused_count, own_unchecked(owned, each));
-    OWN_EACH(run->limits, run->limit_count, OWN_TEXT(each->name), OWN_TEXT(each->exporter),
-             OWN_TEXT(each->detail));
-    OWN_EACH(run->warnings.all, run->warnings.count, OWN_TEXT(each->kind), OWN_TEXT(each->subject),
-             OWN_TEXT(each->message));
-    OWN_EACH(run->untested, run->untested_count, OWN_TEXT(each->scope.exporter),
-             OWN_TEXT(each->reason));
-    OWN_EACH(run->evidence, 1, own_evidence(owned, each));
-    OWN_EACH(run->caveats, run->caveat_count, OWN_TEXT(*each));
-    OWN_TEXT(run->error);
-    OWN_TEXT(run->question);
-    OWN_TEXT(run->cluster.version);
-    OWN_TEXT(run->cluster.preset);
-    OWN_TEXT(run->cluster.written_for);
-    OWN_TEXT(run->sink_model);
-    OWN_TEXT(run->stopped);
-}
-
-static void own_events(struct owned *owned, struct wg_run_result *run) {
-    OWN_EACH(run->moments, run->moment_count, OWN_TEXT(each->name));
-    OWN_EACH(run->actions, run->action_count, OWN_TEXT(each->name));
-    OWN_EACH(run->answers, run->answer_count, OWN_TEXT(each->action), OWN_TEXT(each->request),
-             OWN_TEXT(each->body));
-    OWN_EACH(run->step_issues, run->step_issue_count, OWN_TEXT(each->name), OWN_TEXT(each->reason));
-    OWN_EACH(run->step_times, run->step_time_count, OWN_TEXT(each->label));
-    OWN_ARRAY(run->cluster_changes, run->cluster_change_count);
-    OWN_EACH(run->logs, run->log_count, OWN_TEXT(each->exporter), OWN_TEXT(each->level),
-             OWN_TEXT(each->text));
-    OWN_EACH(run->hits, run->hit_count, OWN_TEXT(each->fault), OWN_TEXT(each->exporter),
-             OWN_TEXT(each->call), OWN_TEXT(each->operation));
-}
-
-static void own_usage(struct owned *owned, struct wg_usage *usage) {
-    OWN_ARRAY(usage->brokers, usage->broker_count);
-    OWN_EACH(usage->backlogs, usage->backlog_count, OWN_TEXT(each->exporter),
-             OWN_TEXT(each->waited_for));
-    OWN_EACH(usage->sinks, usage->sink_count, OWN_TEXT(each->exporter));
-}
-
-static void own_availability(struct owned *owned, struct wg_availability *availability) {
-    OWN_ARRAY(availability->leaderless_ns, availability->partition_count);
-    OWN_EACH(availability->recoveries, availability->recovery_count, OWN_TEXT(each->fault),
-             OWN_TEXT(each->target));
-    OWN_ARRAY(availability->restarts, availability->restart_count);
-    OWN_TEXT(availability->leader_loss);
-}
-
-static void own_accounting(struct owned *owned, struct wg_run_result *run) {
-    uint32_t count = is_listed(owned, run->accounting) ? run->accounting->count : 0;
-    for (uint32_t i = 0; i < count; i++) {
-        OWN_TEXT(run->accounting->accounts[i].exporter);
-    }
-    own(owned, (void *)&run->accounting,
-        sizeof(struct wg_accounting) + count * sizeof(struct wg_account), sizeof(uint64_t));
-}
-
-static void own_figures(struct owned *owned, struct wg_run_result *run) {
-    OWN_EACH(run->exports, run->export_count, OWN_TEXT(each->exporter));
-    OWN_ARRAY(run->export_figures, run->export_count);
-    OWN_EACH(run->latencies, run->latency_count, OWN_TEXT(each->exporter),
-             OWN_TEXT(each->histogram));
-    OWN_EACH(run->retention, run->retention_count, OWN_TEXT(each->held_by),
-             OWN_TEXT(each->peak.held_by));
-    OWN_EACH(run->usage, 1, own_usage(owned, each));
-    OWN_EACH(run->availability, 1, own_availability(owned, each));
-    own_accounting(owned, run);
-}
-
-static void own_counters(struct owned *owned, struct wg_run_result *run) {
-    OWN_EACH(run->counters, run->counter_count, OWN_TEXT(each->name));
-    OWN_EACH(run->coverage, run->coverage_count, OWN_TEXT(each->name));
-}
-
-/* These are up to half of a result, and no summary reads them. They stay where they were moved
- * first, which keeps them out of the pages that each pass maps. */
-static void own_rarely_read(struct owned *owned, struct wg_run_result *run) {
-    owned->is_only_heap = true;
-    OWN_EACH(run->metrics, run->metric_count, OWN_TEXT(each->name));
-    OWN_ARRAY(run->situations, run->situation_count);
-    OWN_ARRAY(run->judged, run->judged_count);
 }
 
 static struct owned owned_by(struct wg_run_result *run, bool is_only_heap) {
     struct owned owned = {.is_only_heap = is_only_heap};
-    own_checks(&owned, run);
-    own_events(&owned, run);
-    own_figures(&owned, run);
-    own_counters(&owned, run);
-    own_rarely_read(&owned, run);
+    own_members(&owned, &wg_run_shape, (char *)run, WG_HOME_FILE);
+    /* The rest is up to half of a result, and no summary reads it. It stays where it was moved
+     * first, which keeps it out of the pages that each pass maps. */
+    owned.is_only_heap = true;
+    own_members(&owned, &wg_run_shape, (char *)run, WG_HOME_RARELY_READ);
     return owned;
 }
 
@@ -194,10 +84,8 @@ static void free_owned(struct owned *owned) {
 
 void wg_run_result_done(struct wg_run_result *result) {
     struct owned owned = owned_by(result, true);
+    own_members(&owned, &wg_run_shape, (char *)result, WG_HOME_HEAP);
     free_owned(&owned);
-    free(result->scenario);
-    free(result->scenario_path);
-    free(result->replay);
     wg_sink_tables_done(&result->sink_tables);
     json_decref(result->why);
     memset(result, 0, sizeof *result);

@@ -16,15 +16,6 @@ const char *wg_verdict_name(enum wg_verdict verdict) {
     return verdict_names[verdict];
 }
 
-int wg_verdict_find(const char *name) {
-    for (int i = 0; i < 4; i++) {
-        if (strcmp(verdict_names[i], name) == 0) {
-            return i;
-        }
-    }
-    return -1;
-}
-
 const char *wg_cause_name(uint32_t cause) {
     return cause < WG_CAUSE_COUNT ? cause_names[cause] : NULL;
 }
@@ -33,15 +24,6 @@ static const char *const sink_names[] = {"simulated", "not seen", "contents", "s
 #define SINKS (sizeof sink_names / sizeof sink_names[0])
 
 const char *wg_sink_name(uint32_t sink) { return sink < SINKS ? sink_names[sink] : "unknown"; }
-
-int wg_sink_find(const char *name) {
-    for (size_t i = 0; i < SINKS; i++) {
-        if (strcmp(name, sink_names[i]) == 0) {
-            return (int)i;
-        }
-    }
-    return -1;
-}
 
 uint64_t wg_per_million(uint64_t count, uint64_t total) {
     return total == 0 ? 0 : (uint64_t)((unsigned __int128)count * 1000000 / total);

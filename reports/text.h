@@ -12,14 +12,10 @@
 #define WG_CAUSES_ALWAYS_WRITTEN 8 /* later ones appear in results only if they occurred */
 
 const char *wg_verdict_name(enum wg_verdict verdict);
-/* -1 if unknown */
-int wg_verdict_find(const char *name);
 /* Name of a cause of duplicates (enum sim_duplicate_cause), or NULL for an unused number. */
 const char *wg_cause_name(uint32_t cause);
 /* Name of enum wg_sink. */
 const char *wg_sink_name(uint32_t sink);
-/* -1 if unknown */
-int wg_sink_find(const char *name);
 /* count in total, per million; 0 when total is 0. */
 uint64_t wg_per_million(uint64_t count, uint64_t total);
 /* "0.0123%" */

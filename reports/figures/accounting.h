@@ -5,8 +5,6 @@
 #include "reports/result.h"
 #include "sim/base/fates.h"
 
-struct json_t;
-
 struct wg_account {
     char *exporter;
     uint64_t of[SIM_FATES];   /* they add up to the run's `committed` */
@@ -16,7 +14,7 @@ struct wg_account {
 struct wg_accounting {
     struct sim_discards discards;
     uint32_t count;
-    struct wg_account accounts[];
+    struct wg_account *accounts;
 };
 
 /* All-zero, with `count` accounts. */
@@ -28,10 +26,5 @@ const struct wg_account *wg_account_of(const struct wg_run_result *run, const ch
 const char *wg_fate_label(enum sim_fate fate);
 /* "a restore" */
 const char *wg_discard_cause_label(enum sim_discard_cause cause);
-
-/* A new reference. */
-struct json_t *wg_accounting_to_json(const struct wg_accounting *accounting);
-/* NULL unless it is an object. */
-struct wg_accounting *wg_accounting_from_json(const struct json_t *object);
 
 #endif

@@ -5,8 +5,6 @@
 
 #include "reports/figures/figure_table.h"
 
-struct json_t;
-
 #define WG_UNKNOWN_TIME INT64_C(-1)
 
 enum wg_activity { WG_OF_PROCESSING, WG_OF_EXPORTING, WG_ACTIVITIES };
@@ -53,10 +51,6 @@ struct wg_figure wg_recovery_time(const struct wg_recovery *recovery, enum wg_ac
 /* The larger value, which is known only if both are. */
 struct wg_figure wg_figure_max(struct wg_figure a, struct wg_figure b);
 
-/* A new reference. */
-struct json_t *wg_availability_to_json(const struct wg_availability *availability);
-/* NULL unless it is an object. */
-struct wg_availability *wg_availability_from_json(const struct json_t *object);
 /* NULL is allowed. */
 void wg_availability_free(struct wg_availability *availability);
 

@@ -1,14 +1,12 @@
 /* Gives the costs of cluster changes in words and as JSON. */
 #include "reports/figures/cluster_changes.h"
 
-#include "reports/fields.h"
 #include "reports/phrase.h"
 #include "reports/result_parts.h"
+#include "reports/stored/members.h"
 #include "sim/base/memory.h"
 
-static const char *const keys[WG_COST_KINDS] = {
-    "duration_ns",     "duplicates",         "without_leader_ns",
-    "failed_requests", "broker_extra_bytes", "cluster_extra_bytes"};
+#include <string.h>
 
 uint32_t wg_next_change_cost(const struct wg_run_result *runs, uint32_t count, uint32_t after,
                              struct wg_change_cost *worst) {
@@ -113,62 +111,28 @@ bool wg_any_change_cost(const struct wg_run_result *runs, uint32_t count) {
     return false;
 }
 
-static json_t *size_to_json(struct wg_cluster_size size) {
-    return json_pack("{s:I, s:I, s:I}", "brokers", (json_int_t)size.brokers, "partitions",
-                     (json_int_t)size.partitions, "replication_factor",
-                     (json_int_t)size.replication_factor);
-}
+#define OWNER struct wg_cluster_size
+static const struct wg_shape size_shape = SHAPE(
+    {FIELD(brokers)},
+    {FIELD(partitions)},
+    {FIELD(replication_factor)});
+#undef OWNER
 
-static struct wg_cluster_size size_from_json(const json_t *object) {
-    return (struct wg_cluster_size){(uint32_t)wg_count_field(object, "brokers"),
-                                    (uint32_t)wg_count_field(object, "partitions"),
-                                    (uint32_t)wg_count_field(object, "replication_factor")};
-}
-
-json_t *wg_change_costs_to_json(const struct wg_run_result *run) {
-    json_t *list = sim_must(json_array());
-    for (uint32_t i = 0; i < run->cluster_change_count; i++) {
-        const struct wg_change_cost *cost = &run->cluster_changes[i];
-        json_t *object = sim_must(json_pack(
-            "{s:I, s:I, s:I, s:b, s:b}", "step", (json_int_t)cost->step, "at_ns",
-            (json_int_t)cost->at_ns, "operations", (json_int_t)cost->operations, "completed",
-            cost->completed, "during_faults", cost->has_faults));
-        for (uint32_t kind = 0; kind < WG_COST_KINDS; kind++) {
-            json_object_set_new(object, keys[kind], json_integer((json_int_t)cost->of[kind]));
-        }
-        if (cost->before.brokers > 0) {
-            json_object_set_new(object, "before", size_to_json(cost->before));
-            json_object_set_new(object, "planned", size_to_json(cost->planned));
-        }
-        if (cost->moves_replicas) {
-            json_object_set_new(object, "moves_replicas", json_true());
-        }
-        if (cost->sinks_equal) {
-            json_object_set_new(object, "sinks_equal", json_true());
-        }
-        json_array_append_new(list, object);
-    }
-    return list;
-}
-
-void wg_change_costs_from_json(const json_t *list, struct wg_run_result *run) {
-    uint32_t count = (uint32_t)json_array_size(list);
-    run->cluster_change_count = count;
-    run->cluster_changes = count == 0 ? NULL : sim_must_alloc(count * sizeof *run->cluster_changes);
-    for (uint32_t i = 0; i < count; i++) {
-        const json_t *object = json_array_get(list, i);
-        run->cluster_changes[i] = (struct wg_change_cost){
-            .step = (uint32_t)wg_count_field(object, "step"),
-            .operations = (uint32_t)wg_count_field(object, "operations"),
-            .before = size_from_json(json_object_get(object, "before")),
-            .planned = size_from_json(json_object_get(object, "planned")),
-            .at_ns = wg_int_field(object, "at_ns"),
-            .completed = json_is_true(json_object_get(object, "completed")),
-            .moves_replicas = json_is_true(json_object_get(object, "moves_replicas")),
-            .sinks_equal = json_is_true(json_object_get(object, "sinks_equal")),
-            .has_faults = json_is_true(json_object_get(object, "during_faults"))};
-        for (uint32_t kind = 0; kind < WG_COST_KINDS; kind++) {
-            run->cluster_changes[i].of[kind] = wg_count_field(object, keys[kind]);
-        }
-    }
-}
+#define OWNER struct wg_change_cost
+const struct wg_shape wg_change_cost_shape = SHAPE(
+    {FIELD(step)},
+    {FIELD(at_ns)},
+    {FIELD(operations)},
+    {FIELD(completed)},
+    {NAMED("during_faults", has_faults)},
+    {NAMED("duration_ns", of[WG_COST_DURATION])},
+    {NAMED("duplicates", of[WG_COST_DUPLICATES])},
+    {NAMED("without_leader_ns", of[WG_COST_WITHOUT_LEADER])},
+    {NAMED("failed_requests", of[WG_COST_FAILED_REQUESTS])},
+    {NAMED("broker_extra_bytes", of[WG_COST_BROKER_DISK])},
+    {NAMED("cluster_extra_bytes", of[WG_COST_CLUSTER_DISK])},
+    {STRUCT("before", before, size_shape), WITH(before.brokers)},
+    {STRUCT("planned", planned, size_shape), WITH(before.brokers)},
+    {FIELD(moves_replicas), OPTIONAL},
+    {FIELD(sinks_equal), OPTIONAL});
+#undef OWNER

@@ -9,8 +9,6 @@
 
 #include <stdio.h>
 
-struct json_t;
-
 enum wg_cost_kind {
     WG_COST_DURATION,
     WG_COST_DUPLICATES,
@@ -54,9 +52,5 @@ uint32_t wg_next_change_cost(const struct wg_run_result *runs, uint32_t count, u
 void wg_add_change_details(struct wg_overview *overview, const struct wg_run_result *runs,
                            uint32_t count);
 bool wg_any_change_cost(const struct wg_run_result *runs, uint32_t count);
-
-/* A new reference. */
-struct json_t *wg_change_costs_to_json(const struct wg_run_result *run);
-void wg_change_costs_from_json(const struct json_t *list, struct wg_run_result *run);
 
 #endif

@@ -1,7 +1,9 @@
 /* Assesses the expiry of documents, and gives it in words and as JSON (see expiry.h). */
 #include "reports/figures/expiry.h"
 
-#include "reports/fields.h"
+#include "reports/stored/members.h"
+
+#include <string.h>
 
 #define MS_NS INT64_C(1000000)
 #define MINUTE_MS INT64_C(60000)
@@ -95,29 +97,19 @@ struct wg_phrase wg_expiry_warning(const struct wg_growth *sink) {
                                     age.text, wg_age_phrase(left_ms).text, remedy(sink).text);
 }
 
-static json_t *time_if(bool is_known, int64_t time) {
-    return is_known ? json_integer(time) : json_null();
+static json_t *premature(const void *owner) {
+    const struct wg_expiry *expiry = owner;
+    return json_boolean(wg_expiry_was_premature(expiry) ||
+                        is_far_short(expiry, expiry->index_period_ms));
 }
 
-json_t *wg_expiry_to_json(const struct wg_expiry *expiry) {
-    if (expiry->documents == 0 && expiry->index_period_ms == 0) {
-        return NULL;
-    }
-    return json_pack(
-        "{s:o, s:o, s:I, s:I, s:o, s:o, s:b}", "minimum_age_ms",
-        time_if(expiry->minimum_age_ms > 0, expiry->minimum_age_ms), "index_period_ms",
-        time_if(expiry->index_period_ms > 0, expiry->index_period_ms), "documents",
-        (json_int_t)expiry->documents, "early", (json_int_t)expiry->early, "shortest_ns",
-        time_if(expiry->documents > 0, expiry->shortest_ns), "longest_ns",
-        time_if(expiry->documents > 0, expiry->longest_ns), "premature",
-        wg_expiry_was_premature(expiry) || is_far_short(expiry, expiry->index_period_ms));
-}
-
-struct wg_expiry wg_expiry_from_json(const json_t *object) {
-    return (struct wg_expiry){.minimum_age_ms = (int64_t)wg_count_field(object, "minimum_age_ms"),
-                              .index_period_ms = (int64_t)wg_count_field(object, "index_period_ms"),
-                              .documents = wg_count_field(object, "documents"),
-                              .early = wg_count_field(object, "early"),
-                              .shortest_ns = wg_int_field(object, "shortest_ns"),
-                              .longest_ns = wg_int_field(object, "longest_ns")};
-}
+#define OWNER struct wg_expiry
+const struct wg_shape wg_expiry_shape = SHAPE(
+    {FIELD(minimum_age_ms), OR_NULL, NATURAL},
+    {FIELD(index_period_ms), OR_NULL, NATURAL},
+    {FIELD(documents)},
+    {FIELD(early)},
+    {FIELD(shortest_ns), WITH(documents), OR_NULL},
+    {FIELD(longest_ns), WITH(documents), OR_NULL},
+    {DERIVED("premature", premature)});
+#undef OWNER

@@ -20,8 +20,4 @@ int64_t wg_expiry_better_age_ms(const struct wg_growth *sink);
  * without a warning, or if none is short enough. */
 const char *wg_expiry_better_period(const struct wg_growth *sink);
 
-/* A new reference, or NULL if nothing expires. */
-struct json_t *wg_expiry_to_json(const struct wg_expiry *expiry);
-struct wg_expiry wg_expiry_from_json(const struct json_t *object);
-
 #endif

@@ -3,8 +3,7 @@
 
 #include "reports/figures/expiry.h"
 #include "reports/fields.h"
-#include "reports/result_json.h"
-#include "sim/base/memory.h"
+#include "reports/stored/members.h"
 
 #define DAY_SECONDS 86400
 #define DAY_MS (DAY_SECONDS * INT64_C(1000))
@@ -178,87 +177,66 @@ struct wg_phrase wg_task_backlog_phrase(const struct wg_growth *growth) {
 
 /* --- JSON ------------------------------------------------------------------------------------- */
 
-static json_t *count_if(bool is_known, uint64_t count) {
-    return is_known ? json_integer((json_int_t)count) : json_null();
+#define OWNER struct wg_cleanup_pace
+static const struct wg_shape pace_shape = SHAPE(
+    {FIELD(demand_per_day), OR_NULL},
+    {FIELD(limit_per_day)},
+    {FIELD(reported_limit_per_day)},
+    {FIELD(rows_per_thousand)},
+    {NAMED("limited_by_rows", is_limited_by_rows)});
+#undef OWNER
+
+static bool has_rates(const void *owner) {
+    const struct wg_growth *growth = owner;
+    return growth->state == WG_GROWTH_MEASURED;
 }
 
-static json_t *pace_to_json(const struct wg_cleanup_pace *pace) {
-    return json_pack("{s:o, s:I, s:I, s:I, s:b}", "demand_per_day",
-                     count_if(pace->demand_per_day > 0, pace->demand_per_day), "limit_per_day",
-                     (json_int_t)pace->limit_per_day, "reported_limit_per_day",
-                     (json_int_t)pace->reported_limit_per_day, "rows_per_thousand",
-                     (json_int_t)pace->rows_per_thousand, "limited_by_rows",
-                     pace->is_limited_by_rows);
+static bool has_retention(const void *owner) {
+    const struct wg_growth *growth = owner;
+    return growth->retention == WG_STEADY_BOUNDED;
 }
 
-static struct wg_cleanup_pace pace_from_json(const json_t *object) {
-    return (struct wg_cleanup_pace){
-        .is_known = json_is_object(object),
-        .is_limited_by_rows = json_is_true(json_object_get(object, "limited_by_rows")),
-        .demand_per_day = wg_count_field(object, "demand_per_day"),
-        .limit_per_day = wg_count_field(object, "limit_per_day"),
-        .reported_limit_per_day = wg_count_field(object, "reported_limit_per_day"),
-        .rows_per_thousand = wg_count_field(object, "rows_per_thousand")};
+static bool has_expiry(const void *owner) {
+    const struct wg_growth *growth = owner;
+    return growth->expiry.documents != 0 || growth->expiry.index_period_ms != 0;
 }
 
-static json_t *task_to_json(const struct wg_growth *growth) {
-    const struct wg_sink_task *task = &growth->task;
-    if (task->kind == WG_TASK_NONE) {
-        return json_null();
-    }
-    return json_pack("{s:s, s:o, s:I, s:o?, s:I, s:I, s:o*}", "kind", task_names[task->kind],
-                     "demand_per_day", count_if(has_demand(growth), task->demand_per_day),
-                     "limit_per_day", (json_int_t)task->limit_per_day, "keeps_up",
-                     is_pace_known(growth) ? json_boolean(!wg_growth_falls_behind(growth)) : NULL,
-                     "largest_backlog", (json_int_t)task->largest_backlog, "longest_delay_ns",
-                     (json_int_t)task->longest_delay_ns, "instances",
-                     task->instances.is_known ? pace_to_json(&task->instances) : NULL);
+static json_t *steady_name(const void *growth) {
+    return json_string(steady_names[wg_growth_steady(growth)]);
 }
+
+static json_t *steady_bytes(const void *growth) {
+    bool is_bounded = wg_growth_steady(growth) == WG_STEADY_BOUNDED;
+    return is_bounded ? json_integer((json_int_t)wg_growth_steady_bytes(growth)) : json_null();
+}
+
+static json_t *keeps_up(const void *growth) {
+    return is_pace_known(growth) ? json_boolean(!wg_growth_falls_behind(growth)) : json_null();
+}
+
+#define OWNER struct wg_growth
+const struct wg_shape wg_growth_shape = SHAPE(
+    {FIELD(exporter), OR_EMPTY},
+    {CHOICE("state", state), NAMES(state_names), .fallback = WG_GROWTH_NOT_SEEN},
+    {FIELD(instances_per_day), WHEN(has_rates), OR_NULL},
+    {FIELD(bytes_per_day), WHEN(has_rates), OR_NULL},
+    {FIELD(documents_per_day), WHEN(has_rates), OR_NULL},
+    {CHOICE("retention", retention), NAMES(steady_names)},
+    {FIELD(kept_ms), WHEN(has_retention), OR_NULL, NATURAL},
+    {DERIVED("steady", steady_name)},
+    {DERIVED("steady_bytes", steady_bytes)},
+    {GROUP("task"), WITH(task.kind), OR_NULL, ROWS(
+        {CHOICE("kind", task.kind), NAMES(task_names)},
+        {NAMED("demand_per_day", task.demand_per_day), OR_NULL},
+        {NAMED("limit_per_day", task.limit_per_day)},
+        {DERIVED("keeps_up", keeps_up)},
+        {NAMED("largest_backlog", task.largest_backlog)},
+        {NAMED("longest_delay_ns", task.longest_delay_ns)},
+        {STRUCT("instances", task.instances, pace_shape), KNOWN_BY(task.instances.is_known)})},
+    {NAMED("lower_bound", is_lower_bound)},
+    {STRUCT("expiry", expiry, wg_expiry_shape), WHEN(has_expiry)});
+#undef OWNER
 
 json_t *wg_growth_to_json(const struct wg_growth *growth) {
-    bool is_measured = growth->state == WG_GROWTH_MEASURED;
-    enum wg_steady steady = wg_growth_steady(growth);
-    return sim_must(json_pack(
-        "{s:o, s:s, s:o, s:o, s:o, s:s, s:o, s:s, s:o, s:o, s:b, s:o*}", "exporter",
-        wg_json_text(growth->exporter), "state", state_names[growth->state], "instances_per_day",
-        count_if(is_measured, growth->instances_per_day), "bytes_per_day",
-        count_if(is_measured, growth->bytes_per_day), "documents_per_day",
-        count_if(is_measured, growth->documents_per_day), "retention",
-        steady_names[growth->retention], "kept_ms",
-        count_if(growth->retention == WG_STEADY_BOUNDED, (uint64_t)growth->kept_ms), "steady",
-        steady_names[steady], "steady_bytes",
-        count_if(steady == WG_STEADY_BOUNDED, wg_growth_steady_bytes(growth)), "task",
-        task_to_json(growth), "lower_bound", growth->is_lower_bound, "expiry",
-        wg_expiry_to_json(&growth->expiry)));
-}
-
-static uint32_t choice_of(const json_t *object, const char *key, const char *const *names,
-                          uint32_t count, uint32_t otherwise) {
-    for (uint32_t i = 0; i < count; i++) {
-        if (wg_field_is(object, key, names[i])) {
-            return i;
-        }
-    }
-    return otherwise;
-}
-
-struct wg_growth wg_growth_from_json(const json_t *object) {
-    const json_t *task = json_object_get(object, "task");
-    return (struct wg_growth){
-        .exporter = sim_must_copy(wg_text_field(object, "exporter")),
-        .state = choice_of(object, "state", state_names, WG_GROWTH_STATES, WG_GROWTH_NOT_SEEN),
-        .is_lower_bound = json_is_true(json_object_get(object, "lower_bound")),
-        .instances_per_day = wg_count_field(object, "instances_per_day"),
-        .bytes_per_day = wg_count_field(object, "bytes_per_day"),
-        .documents_per_day = wg_count_field(object, "documents_per_day"),
-        .retention =
-            choice_of(object, "retention", steady_names, WG_STEADY_KINDS, WG_STEADY_UNKNOWN),
-        .kept_ms = (int64_t)wg_count_field(object, "kept_ms"),
-        .expiry = wg_expiry_from_json(json_object_get(object, "expiry")),
-        .task = {.kind = choice_of(task, "kind", task_names, WG_TASK_KINDS, WG_TASK_NONE),
-                 .demand_per_day = wg_count_field(task, "demand_per_day"),
-                 .limit_per_day = wg_count_field(task, "limit_per_day"),
-                 .largest_backlog = wg_count_field(task, "largest_backlog"),
-                 .longest_delay_ns = wg_int_field(task, "longest_delay_ns"),
-                 .instances = pace_from_json(json_object_get(task, "instances"))}};
+    return wg_shape_write(&wg_growth_shape, growth);
 }

@@ -93,7 +93,5 @@ struct wg_phrase wg_task_backlog_phrase(const struct wg_growth *growth);
 
 /* A new reference. */
 struct json_t *wg_growth_to_json(const struct wg_growth *growth);
-/* The caller frees `exporter`. */
-struct wg_growth wg_growth_from_json(const struct json_t *object);
 
 #endif

@@ -5,7 +5,6 @@
 
 #include <stdint.h>
 
-struct json_t;
 struct wg_latency;
 
 /* What did not finish is slower than everything that did. A percentile that falls among those is
@@ -27,10 +26,5 @@ struct wg_service_levels {
 };
 
 struct wg_percentiles wg_percentiles_of(const struct wg_latency *finished, uint64_t unfinished);
-
-/* A new reference; NULL if nothing was measured. */
-struct json_t *wg_service_levels_to_json(const struct wg_service_levels *levels);
-/* NULL is allowed. */
-struct wg_service_levels wg_service_levels_from_json(const struct json_t *object);
 
 #endif

@@ -5,8 +5,6 @@
 
 #include "reports/result.h"
 
-struct json_t;
-
 #define WG_STEP_BROKERS_MAX 64u /* leaders are not counted in a larger cluster */
 
 /* A step that was rejected has none. */
@@ -19,9 +17,5 @@ struct wg_step_time {
     uint32_t broker_count; /* 0 unless the step moves leaders */
     uint16_t leaders[WG_STEP_BROKERS_MAX];
 };
-
-/* A new reference. */
-struct json_t *wg_step_times_to_json(const struct wg_run_result *run);
-void wg_step_times_from_json(const struct json_t *list, struct wg_run_result *run);
 
 #endif

@@ -95,14 +95,11 @@ const char *wg_rejection_name(enum wg_rejection kind);
 uint64_t wg_rejected_total(const struct wg_request_usage *requests);
 
 /* New references. */
-struct json_t *wg_usage_to_json(const struct wg_usage *usage);
 struct json_t *wg_full_time_to_json(const struct wg_full_time *full);
 struct json_t *wg_broker_usage_to_json(const struct wg_broker_usage *broker, uint32_t id);
 struct json_t *wg_request_usage_to_json(const struct wg_request_usage *requests);
 struct json_t *wg_backlog_to_json(const struct wg_backlog *backlog);
 struct json_t *wg_sinks_to_json(const struct wg_growth *sinks, uint32_t count);
-/* NULL unless it is an object. */
-struct wg_usage *wg_usage_from_json(const struct json_t *object);
 /* NULL is allowed. */
 void wg_usage_free(struct wg_usage *usage);
 

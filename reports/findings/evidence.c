@@ -3,69 +3,13 @@
 
 #include "reports/findings/failure.h"
 #include "reports/findings/traits.h"
-#include "reports/result_json.h"
+#include "reports/stored/members.h"
 #include "reports/verdict/actions.h"
 #include "sim/base/text.h"
 
 #include <ctype.h>
 #include <jansson.h>
 #include <stdlib.h>
-
-enum type { STRING, NUMBER, FLAG };
-
-#define FIELD(name, type)                                                                          \
-    { #name, offsetof(struct wg_evidence, name), type }
-static const struct field {
-    const char *key;
-    size_t offset;
-    enum type type;
-} fields[] = {
-    FIELD(exporter, STRING),
-    FIELD(attempts, NUMBER),
-    FIELD(signature, STRING),
-    FIELD(error, STRING),
-    FIELD(place, STRING),
-    FIELD(callers, STRING),
-    FIELD(allocated, STRING),
-    FIELD(released, STRING),
-    FIELD(call, STRING),
-    FIELD(first_error, STRING),
-    FIELD(server, STRING),
-    FIELD(request, STRING),
-    FIELD(response, STRING),
-    FIELD(thread, STRING),
-    FIELD(tasks, STRING),
-    FIELD(unacknowledged, STRING),
-    FIELD(growth, STRING),
-    FIELD(operations, STRING),
-    FIELD(stacks, STRING),
-    FIELD(is_native, FLAG),
-    FIELD(record, STRING),
-    FIELD(field, STRING),
-    FIELD(value, STRING),
-    FIELD(passes_without_value, FLAG),
-    FIELD(usual_errors, STRING),
-    FIELD(observed, STRING),
-    FIELD(distinction, STRING),
-    FIELD(retry, STRING),
-    FIELD(logged, STRING),
-    FIELD(history, STRING),
-    FIELD(set_aside_in, STRING),
-    FIELD(partition, NUMBER),
-    FIELD(position, NUMBER),
-    FIELD(began_at_ns, NUMBER),
-    FIELD(is_one_of_several, FLAG),
-    FIELD(uses_sqlite, FLAG),
-    FIELD(acknowledged_after_failure, FLAG),
-    FIELD(retry_lacks_records, FLAG),
-    FIELD(is_oversized, FLAG),
-    FIELD(repeated_committed_write, FLAG),
-    FIELD(first_suspect, NUMBER),
-    FIELD(last_suspect, NUMBER),
-    FIELD(likely_suspect, NUMBER),
-    FIELD(last_record, STRING),
-};
-#define FIELDS_END (fields + sizeof fields / sizeof *fields)
 
 static const char *const stall_names[WG_STALL_KINDS] = {
     NULL,      "request-rejected", "keeps-failing", "thread-died", "thread-waits",
@@ -89,31 +33,80 @@ static const char *const fate_names[WG_FATES] = {NULL,
                                                  "not-synced",
                                                  "removed"};
 
-char **wg_evidence_next_string(struct wg_evidence *evidence, size_t *index) {
-    while (evidence != NULL && fields + *index < FIELDS_END) {
-        const struct field *each = &fields[(*index)++];
-        void *member = (char *)evidence + each->offset;
-        if (each->type == STRING && *(char **)member != NULL) {
-            return member;
-        }
-    }
-    return NULL;
+#define OWNER struct wg_evidence
+const struct wg_shape wg_evidence_shape = SHAPE(
+    {CHOICE("stall", stall), NAMES(stall_names), OPTIONAL},
+    {CHOICE("fate", fate), NAMES(fate_names), OPTIONAL},
+    {FIELD(exporter), OPTIONAL},
+    {FIELD(attempts), OPTIONAL, EXACT},
+    {FIELD(signature), OPTIONAL},
+    {FIELD(error), OPTIONAL},
+    {FIELD(place), OPTIONAL},
+    {FIELD(callers), OPTIONAL},
+    {FIELD(allocated), OPTIONAL},
+    {FIELD(released), OPTIONAL},
+    {FIELD(call), OPTIONAL},
+    {FIELD(first_error), OPTIONAL},
+    {FIELD(server), OPTIONAL},
+    {FIELD(request), OPTIONAL},
+    {FIELD(response), OPTIONAL},
+    {FIELD(thread), OPTIONAL},
+    {FIELD(tasks), OPTIONAL},
+    {FIELD(unacknowledged), OPTIONAL},
+    {FIELD(growth), OPTIONAL},
+    {FIELD(operations), OPTIONAL},
+    {FIELD(stacks), OPTIONAL},
+    {FIELD(is_native), OPTIONAL},
+    {FIELD(record), OPTIONAL},
+    {FIELD(field), OPTIONAL},
+    {FIELD(value), OPTIONAL},
+    {FIELD(passes_without_value), OPTIONAL},
+    {FIELD(usual_errors), OPTIONAL},
+    {FIELD(observed), OPTIONAL},
+    {FIELD(distinction), OPTIONAL},
+    {FIELD(retry), OPTIONAL},
+    {FIELD(logged), OPTIONAL},
+    {FIELD(history), OPTIONAL},
+    {FIELD(set_aside_in), OPTIONAL},
+    {FIELD(partition), OPTIONAL, EXACT},
+    {FIELD(position), OPTIONAL, EXACT},
+    {FIELD(began_at_ns), OPTIONAL, EXACT},
+    {FIELD(is_one_of_several), OPTIONAL},
+    {FIELD(uses_sqlite), OPTIONAL},
+    {FIELD(acknowledged_after_failure), OPTIONAL},
+    {FIELD(retry_lacks_records), OPTIONAL},
+    {FIELD(is_oversized), OPTIONAL},
+    {FIELD(repeated_committed_write), OPTIONAL},
+    {FIELD(first_suspect), OPTIONAL, EXACT},
+    {FIELD(last_suspect), OPTIONAL, EXACT},
+    {FIELD(likely_suspect), OPTIONAL, EXACT},
+    {FIELD(last_record), OPTIONAL});
+#undef OWNER
+
+/* NULL unless that member is a string, and is set. */
+static char **string_in(struct wg_evidence *evidence, const struct wg_member *member) {
+    void *at = (char *)evidence + member->offset;
+    return member->type == WG_MEMBER_TEXT && *(char **)at != nullptr ? at : nullptr;
 }
 
 void wg_evidence_edit(struct wg_evidence *evidence, void (*edit)(const void *ctx, char *text),
                       const void *ctx) {
-    size_t index = 0;
-    for (char **text; (text = wg_evidence_next_string(evidence, &index)) != NULL;) {
-        edit(ctx, *text);
+    WG_FOR_MEMBERS(each, &wg_evidence_shape) {
+        char **text = evidence != nullptr ? string_in(evidence, each) : nullptr;
+        if (text != nullptr) {
+            edit(ctx, *text);
+        }
     }
 }
 
 struct wg_evidence *wg_evidence_copy(const struct wg_evidence *evidence) {
     struct wg_evidence *copy = sim_must_alloc(sizeof *copy);
-    size_t index = 0;
     *copy = *evidence;
-    for (char **text; (text = wg_evidence_next_string(copy, &index)) != NULL;) {
-        *text = sim_must_copy(*text);
+    WG_FOR_MEMBERS(each, &wg_evidence_shape) {
+        char **text = string_in(copy, each);
+        if (text != nullptr) {
+            *text = sim_must_copy(*text);
+        }
     }
     return copy;
 }
@@ -126,23 +119,7 @@ json_t *wg_evidence_to_json(const struct wg_evidence *evidence) {
     if (evidence == NULL || evidence->exporter == NULL) {
         return NULL;
     }
-    json_t *object = sim_must(json_pack("{ss*ss*}", "stall", stall_names[evidence->stall], "fate",
-                                        fate_names[evidence->fate]));
-    for (const struct field *each = fields; each < FIELDS_END; each++) {
-        const void *member = (const char *)evidence + each->offset;
-        if (each->type == STRING && *(char *const *)member != NULL) {
-            json_object_set_new(object, each->key, wg_json_text(*(char *const *)member));
-        } else if (each->type == NUMBER && *(const int64_t *)member != 0) {
-            json_object_set_new(object, each->key, json_integer(*(const int64_t *)member));
-        } else if (each->type == FLAG && *(const bool *)member) {
-            json_object_set_new(object, each->key, json_true());
-        }
-    }
-    return object;
-}
-
-static bool is_same(const char *a, const char *b) {
-    return a == NULL || b == NULL ? a == b : strcmp(a, b) == 0;
+    return wg_shape_write(&wg_evidence_shape, evidence);
 }
 
 struct wg_evidence *wg_evidence_from_json(const json_t *object) {
@@ -150,27 +127,7 @@ struct wg_evidence *wg_evidence_from_json(const json_t *object) {
         return NULL;
     }
     struct wg_evidence *evidence = sim_must_zeros(sizeof *evidence);
-    for (enum wg_stall stall = WG_STALL_NONE; stall < WG_STALL_KINDS; stall++) {
-        if (is_same(stall_names[stall], json_string_value(json_object_get(object, "stall")))) {
-            evidence->stall = stall;
-        }
-    }
-    for (enum wg_fate fate = WG_FATE_UNKNOWN; fate < WG_FATES; fate++) {
-        if (is_same(fate_names[fate], json_string_value(json_object_get(object, "fate")))) {
-            evidence->fate = fate;
-        }
-    }
-    for (const struct field *each = fields; each < FIELDS_END; each++) {
-        void *member = (char *)evidence + each->offset;
-        const json_t *value = json_object_get(object, each->key);
-        if (each->type == STRING && json_is_string(value)) {
-            *(char **)member = sim_must_copy(json_string_value(value));
-        } else if (each->type == NUMBER) {
-            *(int64_t *)member = json_integer_value(value);
-        } else if (each->type == FLAG) {
-            *(bool *)member = json_is_true(value);
-        }
-    }
+    wg_shape_read(&wg_evidence_shape, object, evidence);
     return evidence;
 }
 
@@ -189,6 +146,10 @@ struct wg_evidence *wg_evidence_from_text(const char *text, size_t len) {
 }
 
 /* --- comparing -------------------------------------------------------------------------------- */
+
+static bool is_same(const char *a, const char *b) {
+    return a == NULL || b == NULL ? a == b : strcmp(a, b) == 0;
+}
 
 bool wg_is_stall(const struct wg_result_violation *violation) {
     return wg_violates(violation, INVARIANT_LIVENESS) && wg_blames(violation, WG_BLAME_PLUGIN) &&

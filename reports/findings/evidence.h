@@ -107,8 +107,6 @@ char *wg_evidence_to_text(const struct wg_evidence *evidence);
 struct wg_evidence *wg_evidence_from_text(const char *text, size_t len);
 /* With copies of its strings. */
 struct wg_evidence *wg_evidence_copy(const struct wg_evidence *evidence);
-/* Walks over the strings that are set, from *index = 0. NULL at the end. */
-char **wg_evidence_next_string(struct wg_evidence *evidence, size_t *index);
 /* Lets `edit` change each string in place. */
 void wg_evidence_edit(struct wg_evidence *evidence, void (*edit)(const void *ctx, char *text),
                       const void *ctx);

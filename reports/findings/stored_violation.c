@@ -2,7 +2,7 @@
  * wrote: do not update them when messages are reworded. */
 #include "reports/findings/stored_violation.h"
 
-#include "sim/base/memory.h"
+#include "reports/fields.h"
 #include "sim/base/reasons.h"
 
 #include <stdlib.h>
@@ -43,31 +43,31 @@ static const char *liveness_reason(const char *message) {
     return "unknown";
 }
 
-/* "file:line" of "file:line: condition", or NULL. */
-static char *location_in(const char *message) {
+/* "file:line" of "file:line: condition", or null. */
+static json_t *location_in(const char *message) {
     const char *end = strstr(message, ": ");
-    return end == NULL ? NULL : sim_must(strndup(message, (size_t)(end - message)));
+    return end == NULL ? json_null() : json_stringn(message, (size_t)(end - message));
 }
 
-void wg_violation_derive_fields(struct wg_result_violation *violation) {
+void wg_violation_derive_fields(json_t *violation) {
     static const char unlisted[] = " further violations";
-    const char *message = violation->message == NULL ? "" : violation->message;
-    enum sim_invariant_code invariant = sim_invariant_named(violation->invariant);
+    const char *message = wg_text_field(violation, "message");
+    enum sim_invariant_code invariant = sim_invariant_named(wg_text_field(violation, "invariant"));
     const char *reason = "unknown";
     char *rest;
-    uint64_t count = strtoull(message, &rest, 10);
+    json_int_t count = strtoll(message, &rest, 10);
     if (strncmp(rest, unlisted, sizeof unlisted - 1) == 0) {
         reason = sim_reason_name(REASON_UNLISTED);
-        violation->count = count;
+        json_object_set_new(violation, "count", json_integer(count));
     } else if (invariant == INVARIANT_LIVENESS) {
         reason = liveness_reason(message);
     } else if (invariant == INVARIANT_ASSERTION) {
         reason = sim_reason_name(REASON_ASSERTION_FAILED);
-        violation->location = location_in(message);
+        json_object_set_new(violation, "location", location_in(message));
     } else if (invariant == INVARIANT_EXPECTATION || invariant == INVARIANT_FAULT_TARGET) {
-        violation->line = (uint32_t)number_after(message, " in line ");
+        json_object_set_new(violation, "line", json_integer(number_after(message, " in line ")));
     }
-    violation->reason = sim_must_copy(reason);
-    violation->position = position_in(message);
-    violation->index = number_after(message, "entry ");
+    json_object_set_new(violation, "reason", json_string(reason));
+    json_object_set_new(violation, "position", json_integer(position_in(message)));
+    json_object_set_new(violation, "index", json_integer(number_after(message, "entry ")));
 }

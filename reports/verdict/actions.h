@@ -6,8 +6,6 @@
 #include "reports/phrase.h"
 #include "reports/result.h"
 
-struct json_t;
-
 enum wg_action_kind {
     WG_ACTION_WORKLOAD,    /* all entries together */
     WG_ACTION_FAULT,       /* an entry of `faults` */
@@ -62,11 +60,5 @@ const struct wg_action *wg_idle_fault_at(const struct wg_run_result *run, const 
                                          int64_t at_ns);
 /* " (line 9): its broker was already down", or as much of that as is known. */
 struct wg_phrase wg_idle_fault_detail(const struct wg_action *fault);
-
-/* A new reference. */
-struct json_t *wg_actions_to_json(const struct wg_run_result *run);
-/* Leaves out entries of an unknown kind. `list` may be NULL, as in results of 0.8.0 and earlier;
- * the run's counters then provide its faults. */
-void wg_actions_from_json(const struct json_t *list, struct wg_run_result *run);
 
 #endif

@@ -2,8 +2,7 @@
 #include "reports/verdict/limits.h"
 
 #include "reports/fields.h"
-#include "reports/result_json.h"
-#include "reports/scenario_line.h"
+#include "reports/stored/members.h"
 #include "reports/verdict/unrealistic.h"
 #include "sim/base/memory.h"
 
@@ -101,91 +100,73 @@ void wg_limit_add(struct wg_run_result *run, struct wg_limit limit) {
     run->limits[run->limit_count++] = limit;
 }
 
-static json_t *number(uint64_t value, bool exists) {
-    return exists ? json_integer((json_int_t)value) : json_null();
+static const char *unit_key(uint32_t unit) { return wg_unit_key(unit); }
+
+static json_t *held(const void *limit) { return json_boolean(wg_limit_held(limit)); }
+
+static json_t *state_of(const void *limit) {
+    return json_string(state_keys[state_by_value(limit)]);
 }
 
+static void read_absence(const json_t *object, void *owner) {
+    struct wg_limit *limit = owner;
+    const char *state = wg_text_field(object, "state");
+    limit->absence = strcmp(state, state_keys[WG_LIMIT_NOT_APPLICABLE]) == 0 ? WG_NOTHING_TO_MEASURE
+                     : strcmp(state, state_keys[WG_LIMIT_NOT_SHOWN]) == 0    ? WG_NOT_MEASURED
+                                                                             : WG_NEVER_ENDED;
+}
+
+static bool has_lower_bound(const void *owner) {
+    const struct wg_limit *limit = owner;
+    return !limit->value.known && limit->value.value > 0;
+}
+
+static void read_lower_bound(const json_t *object, void *owner) {
+    struct wg_limit *limit = owner;
+    if (!limit->value.known) {
+        limit->value.value = wg_count_field(object, "at_least");
+    }
+}
+
+#define OWNER struct wg_limit
+const struct wg_shape wg_limit_shape = SHAPE(
+    {FIELD(name), OR_EMPTY},
+    {FIELD(exporter)},
+    {FIELD(line)}, /* only to place the key; see SCENARIO_LINE */
+    {CHOICE("unit", unit), NAMES_BY(unit_key, WG_UNIT_PER_MILLION + 1)},
+    {FIELD(counts_events)},
+    {NAMED("value", value.value), KNOWN_BY(value.known), OR_NULL},
+    {FIELD(min)},
+    {FIELD(max), NULL_IF_NEGATIVE}, /* WG_NO_MAXIMUM */
+    {DERIVED("held", held)},
+    {DERIVED("state", state_of), .read = read_absence},
+    {SCENARIO_LINE(line)},
+    {NAMED("at_least", value.value), WHEN(has_lower_bound), .read = read_lower_bound},
+    {FIELD(in_some_seed), OPTIONAL},
+    {FIELD(detail), OPTIONAL});
+#undef OWNER
+
 json_t *wg_limits_to_json(const struct wg_run_result *run) {
-    json_t *list = sim_must(json_array());
-    for (uint32_t i = 0; i < run->limit_count; i++) {
-        const struct wg_limit *limit = &run->limits[i];
-        json_array_append_new(
-            list, json_pack("{s:o, s:o, s:I, s:s, s:b, s:o, s:o, s:o, s:b, s:s}", "name",
-                            wg_json_text(limit->name), "exporter", wg_json_text(limit->exporter),
-                            "line", (json_int_t)limit->line, "unit", wg_unit_key(limit->unit),
-                            "counts_events", limit->counts_events, "value",
-                            number(limit->value.value, limit->value.known), "min",
-                            number(limit->min, true), "max",
-                            number(limit->max, limit->max != WG_NO_MAXIMUM), "held",
-                            wg_limit_held(limit), "state", state_keys[wg_limit_state(run, limit)]));
-        wg_line_to_json(limit->line, json_array_get(list, i));
-        if (!limit->value.known && limit->value.value > 0) {
-            json_object_set_new(json_array_get(list, i), "at_least",
-                                number(limit->value.value, true));
-        }
-        if (limit->in_some_seed) {
-            json_object_set_new(json_array_get(list, i), "in_some_seed", json_true());
-        }
-        if (limit->detail != NULL) {
-            json_object_set_new(json_array_get(list, i), "detail", wg_json_text(limit->detail));
-        }
+    json_t *list = wg_shape_write_all(&wg_limit_shape, run->limits, run->limit_count);
+    for (uint32_t i = 0; i < run->limit_count; i++) { /* the state also depends on the run */
+        json_string_set(json_object_get(json_array_get(list, i), "state"),
+                        state_keys[wg_limit_state(run, &run->limits[i])]);
     }
     return list;
 }
 
-static enum wg_unit unit_with_key(const char *key) {
-    enum wg_unit unit = WG_UNIT_PER_MILLION;
-    while (unit > WG_UNIT_COUNT && (key == NULL || strcmp(key, wg_unit_key(unit)) != 0)) {
-        unit--;
-    }
-    return unit;
-}
-
-/* Up to 0.10.0, results have no state, and every unknown value missed its limit. */
-static enum wg_absence absence_in(const json_t *object) {
-    return wg_field_is(object, "state", state_keys[WG_LIMIT_NOT_APPLICABLE]) ? WG_NOTHING_TO_MEASURE
-           : wg_field_is(object, "state", state_keys[WG_LIMIT_NOT_SHOWN])    ? WG_NOT_MEASURED
-                                                                             : WG_NEVER_ENDED;
-}
-
-static void add_broken_limits(struct wg_run_result *run) {
-    for (uint32_t i = 0; i < run->violation_count; i++) {
-        const struct wg_result_bound *bound = &run->violations[i].bound;
-        bool is_above = bound->value > bound->limit;
-        if (bound->subject != NULL) {
-            wg_limit_add(run, (struct wg_limit){.name = bound->subject,
-                                                .line = run->violations[i].line,
-                                                .unit = unit_with_key(bound->unit),
-                                                .value = {bound->value, true},
-                                                .min = is_above ? 0 : bound->limit,
-                                                .max = is_above ? bound->limit : WG_NO_MAXIMUM});
-        }
-    }
-}
+static char *unless_empty(char *text) { return text != nullptr && *text != '\0' ? text : nullptr; }
 
 void wg_limits_from_json(const json_t *list, struct wg_run_result *run) {
-    if (list == NULL) {
-        add_broken_limits(run);
-    }
     for (size_t i = 0; i < json_array_size(list); i++) {
-        const json_t *object = json_array_get(list, i);
-        struct wg_phrase name = wg_phrase("%s", wg_text_field(object, "name"));
-        struct wg_phrase exporter = wg_phrase("%s", wg_text_field(object, "exporter"));
-        struct wg_phrase detail = wg_phrase("%s", wg_text_field(object, "detail"));
-        bool is_known = json_is_integer(json_object_get(object, "value"));
-        bool has_max = json_is_integer(json_object_get(object, "max"));
-        wg_limit_add(
-            run, (struct wg_limit){
-                     .name = name.text,
-                     .exporter = exporter.text[0] == '\0' ? NULL : exporter.text,
-                     .detail = detail.text[0] == '\0' ? NULL : detail.text,
-                     .line = wg_line_from_json(object),
-                     .unit = unit_with_key(wg_text_field(object, "unit")),
-                     .counts_events = json_is_true(json_object_get(object, "counts_events")),
-                     .in_some_seed = json_is_true(json_object_get(object, "in_some_seed")),
-                     .absence = absence_in(object),
-                     .value = {wg_count_field(object, is_known ? "value" : "at_least"), is_known},
-                     .min = wg_count_field(object, "min"),
-                     .max = has_max ? wg_count_field(object, "max") : WG_NO_MAXIMUM});
+        struct wg_limit stored = {};
+        wg_shape_read(&wg_limit_shape, json_array_get(list, i), &stored);
+        struct wg_limit limit = stored;
+        limit.exporter = unless_empty(stored.exporter);
+        limit.detail = unless_empty(stored.detail);
+        wg_limit_add(run, limit);
+        free(stored.name);
+        free(stored.exporter);
+        free(stored.detail);
     }
 }

@@ -51,7 +51,6 @@ void wg_limit_add(struct wg_run_result *run, struct wg_limit limit);
 
 /* A new reference. */
 struct json_t *wg_limits_to_json(const struct wg_run_result *run);
-/* Results of earlier versions have no list; their broken limits are taken from their violations. */
 void wg_limits_from_json(const struct json_t *list, struct wg_run_result *run);
 
 #endif

@@ -175,25 +175,6 @@ struct wg_result_not_checked *wg_slow_clock_of(const struct wg_run_result *r) {
     return NULL;
 }
 
-static enum sim_unchecked code_of_check(const char *check) {
-    static const enum sim_unchecked codes[] = {
-        SIM_UNCHECKED_SPENT_BUDGET, SIM_UNCHECKED_DOUBTFUL_VALUE, SIM_UNCHECKED_UNCHECKED_COLUMNS,
-        SIM_UNCHECKED_UNCHECKED_LEAKS};
-    for (size_t i = 0; i < sizeof codes / sizeof *codes; i++) {
-        if (is_same_text(sim_unchecked_check(codes[i]), check)) {
-            return codes[i];
-        }
-    }
-    return wg_check_is_capability(check) ? SIM_UNCHECKED_MISSING_CAPABILITY : SIM_UNCHECKED_OTHER;
-}
-
-void wg_add_missing_codes(struct wg_run_result *run) {
-    for (uint32_t i = 0; i < run->not_checked_count; i++) {
-        struct wg_result_not_checked *own = &run->not_checked[i];
-        own->code = own->code != SIM_UNCHECKED_OTHER ? own->code : code_of_check(own->check);
-    }
-}
-
 struct wg_phrase wg_not_checked_phrase(const struct wg_run_result *runs, uint32_t count) {
     const char *only = NULL;
     WG_FOR_RUNS(run, runs, count) {

@@ -27,8 +27,6 @@ void wg_add_excused_details(struct wg_overview *overview, const struct wg_run_re
 /* The sums as a list, a new reference. */
 struct json_t *wg_excused_json(const struct wg_run_result *runs, uint32_t count);
 bool wg_any_excused(const struct wg_run_result *runs, uint32_t count);
-/* For stored results: until 0.10.0, some skipped checks were known only by their name. */
-void wg_add_missing_codes(struct wg_run_result *run);
 /* The entry which says that an exporter's clock fell behind virtual time, or NULL. */
 struct wg_result_not_checked *wg_slow_clock_of(const struct wg_run_result *r);
 

@@ -2,12 +2,12 @@
 #include "reports/verdict/steps.h"
 
 #include "reports/figures/cluster_changes.h"
-#include "reports/fields.h"
-#include "reports/result_json.h"
 #include "reports/result_parts.h"
+#include "reports/stored/members.h"
 #include "sim/base/memory.h"
 
 #include <stdlib.h>
+#include <string.h>
 
 #define LINES_SHOWN 50u /* a script that polls can leave thousands of steps */
 
@@ -140,37 +140,16 @@ struct wg_phrase wg_steps_phrase(const struct wg_run_result *runs, uint32_t coun
 
 /* --- JSON ------------------------------------------------------------------------------------- */
 
-json_t *wg_step_issues_to_json(const struct wg_run_result *run) {
-    json_t *list = sim_must(json_array());
-    for (uint32_t i = 0; i < run->step_issue_count; i++) {
-        const struct wg_step_issue *issue = &run->step_issues[i];
-        json_array_append_new(
-            list, json_pack("{s:I, s:o, s:I, s:s, s:I, s:b, s:o}", "step", (json_int_t)issue->step,
-                            "name", wg_json_text(issue->name), "at_ns", (json_int_t)issue->at_ns,
-                            "outcome", outcomes[issue->outcome].key, "delay_ns",
-                            (json_int_t)issue->delay_ns, "expected", issue->expected, "message",
-                            wg_json_text(issue->reason)));
-    }
-    return list;
-}
+static const char *outcome_key(uint32_t outcome) { return outcomes[outcome].key; }
 
-void wg_step_issues_from_json(const json_t *list, struct wg_run_result *run) {
-    run->step_issue_count = (uint32_t)json_array_size(list);
-    run->step_issues = sim_must_zeros((run->step_issue_count + 1) * sizeof *run->step_issues);
-    for (uint32_t i = 0; i < run->step_issue_count; i++) {
-        const json_t *object = json_array_get(list, i);
-        run->step_issues[i] =
-            (struct wg_step_issue){.step = (uint32_t)wg_count_field(object, "step"),
-                                   .outcome = WG_STEP_FAILED,
-                                   .name = sim_must_copy(wg_text_field(object, "name")),
-                                   .reason = sim_must_copy(wg_text_field(object, "message")),
-                                   .at_ns = wg_int_field(object, "at_ns"),
-                                   .delay_ns = wg_int_field(object, "delay_ns"),
-                                   .expected = json_is_true(json_object_get(object, "expected"))};
-        for (uint32_t outcome = 0; outcome < WG_STEP_OUTCOMES; outcome++) {
-            if (wg_field_is(object, "outcome", outcomes[outcome].key)) {
-                run->step_issues[i].outcome = outcome;
-            }
-        }
-    }
-}
+#define OWNER struct wg_step_issue
+const struct wg_shape wg_step_issue_shape = SHAPE(
+    {FIELD(step)},
+    {FIELD(name), OR_EMPTY},
+    {FIELD(at_ns)},
+    {CHOICE("outcome", outcome), NAMES_BY(outcome_key, WG_STEP_OUTCOMES),
+     .fallback = WG_STEP_FAILED},
+    {FIELD(delay_ns)},
+    {FIELD(expected)},
+    {NAMED("message", reason), OR_EMPTY});
+#undef OWNER

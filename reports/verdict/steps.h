@@ -7,8 +7,6 @@
 #include "reports/phrase.h"
 #include "reports/result.h"
 
-struct json_t;
-
 enum wg_step_outcome {
     WG_STEP_NOT_SIMULATED,
     WG_STEP_FAILED,
@@ -43,9 +41,5 @@ bool wg_restore_has_failed(const struct wg_run_result *run);
 /* "1 step was not simulated", "2 steps failed"; empty if there are only expected ones, or none. */
 struct wg_phrase wg_steps_phrase(const struct wg_run_result *runs, uint32_t count,
                                  enum wg_step_outcome outcome);
-
-/* A new reference. */
-struct json_t *wg_step_issues_to_json(const struct wg_run_result *run);
-void wg_step_issues_from_json(const struct json_t *list, struct wg_run_result *run);
 
 #endif

@@ -1,9 +1,8 @@
 /* Stores the gaps that a scenario tolerates, and applies them to its notices (untested.h). */
 #include "reports/verdict/untested.h"
 
-#include "reports/fields.h"
-#include "reports/result_json.h"
 #include "reports/result_parts.h"
+#include "reports/stored/members.h"
 #include "reports/verdict/doubts.h"
 #include "sim/base/memory.h"
 #include "sim/base/text.h"
@@ -38,38 +37,14 @@ void wg_untested_add(struct wg_run_result *run, struct wg_untested entry) {
     run->untested[run->untested_count++] = entry;
 }
 
-json_t *wg_untested_to_json(const struct wg_run_result *run) {
-    json_t *list = sim_must(json_array());
-    for (uint32_t i = 0; i < run->untested_count; i++) {
-        const struct wg_gap_scope *scope = &run->untested[i].scope;
-        json_array_append_new(
-            list, json_pack("{s:s, s:o*, s:o*, s:o*, s:o}", "name", wg_gap_names[scope->name],
-                            "exporter",
-                            scope->exporter != NULL ? wg_json_text(scope->exporter) : NULL, "step",
-                            scope->step != 0 ? json_integer(scope->step) : NULL, "fault",
-                            scope->fault != 0 ? json_integer(scope->fault) : NULL, "reason",
-                            wg_json_text(run->untested[i].reason)));
-    }
-    return list;
-}
-
-void wg_untested_from_json(const json_t *list, struct wg_run_result *run) {
-    for (size_t i = 0; i < json_array_size(list); i++) {
-        const json_t *object = json_array_get(list, i);
-        struct wg_gap_scope scope = {
-            .name = WG_GAP_NONE + 1,
-            .exporter = json_string_value(json_object_get(object, "exporter")),
-            .step = (uint32_t)wg_count_field(object, "step"),
-            .fault = (uint32_t)wg_count_field(object, "fault")};
-        while (scope.name < WG_GAP_NAMES &&
-               !wg_field_is(object, "name", wg_gap_names[scope.name])) {
-            scope.name++;
-        }
-        if (scope.name < WG_GAP_NAMES) {
-            wg_untested_add(run, (struct wg_untested){scope, wg_text_field(object, "reason")});
-        }
-    }
-}
+#define OWNER struct wg_untested
+const struct wg_shape wg_untested_shape = SHAPE(
+    {CHOICE("name", scope.name), NAMES(wg_gap_names), REQUIRED},
+    {NAMED("exporter", scope.exporter), OPTIONAL},
+    {NAMED("step", scope.step), OPTIONAL},
+    {NAMED("fault", scope.fault), OPTIONAL},
+    {FIELD(reason), OR_EMPTY});
+#undef OWNER
 
 static bool covers(const struct wg_gap_scope *entry, const struct wg_gap_scope *gap) {
     return entry->name == gap->name && (entry->step == 0 || entry->step == gap->step) &&

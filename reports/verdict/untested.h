@@ -6,8 +6,6 @@
 #include "reports/report.h"
 #include "reports/verdict/notices.h"
 
-struct json_t;
-
 #define WG_UNTESTED_MARK " [untested: " /* begins the name at the end of a gap's text */
 
 /* Indexed by enum wg_gap; the first is NULL. */
@@ -20,10 +18,6 @@ struct wg_untested {
 
 /* Copies the strings. */
 void wg_untested_add(struct wg_run_result *run, struct wg_untested entry);
-/* A new reference. */
-struct json_t *wg_untested_to_json(const struct wg_run_result *run);
-/* Leaves out entries with an unknown name. `list` may be NULL. */
-void wg_untested_from_json(const struct json_t *list, struct wg_run_result *run);
 
 /* Turns each gap that the scenario of `part` tolerates into a remark with the reason. The others
  * end with the entry that would tolerate them. */

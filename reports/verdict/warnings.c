@@ -1,10 +1,9 @@
 /* Keeps and weighs the warnings of a run, and converts them to and from JSON. */
 #include "reports/verdict/warnings.h"
 
-#include "reports/fields.h"
 #include "reports/figures/figures.h"
-#include "reports/result_json.h"
 #include "reports/result_parts.h"
+#include "reports/stored/members.h"
 #include "reports/verdict/doubts.h"
 #include "sim/base/memory.h"
 
@@ -71,27 +70,10 @@ enum wg_doubt wg_warning_weigh(const struct wg_warning *warning, const struct wg
     return kind;
 }
 
-json_t *wg_warnings_to_json(const struct wg_warnings *warnings) {
-    json_t *list = sim_must(json_array());
-    for (uint32_t i = 0; i < warnings->count; i++) {
-        const struct wg_warning *own = &warnings->all[i];
-        json_array_append_new(list, json_pack("{s:o, s:o, s:o}", "kind", wg_json_text(own->kind),
-                                              "subject", wg_json_text(own->subject), "message",
-                                              wg_json_text(own->message)));
-        if (own->is_passed_over) {
-            json_object_set_new(json_array_get(list, i), "passed_over", json_true());
-        }
-    }
-    return list;
-}
-
-struct wg_warnings wg_warnings_from_json(const json_t *list) {
-    struct wg_warnings warnings = {0};
-    for (size_t i = 0; i < json_array_size(list); i++) {
-        const json_t *object = json_array_get(list, i);
-        add(&warnings, wg_text_field(object, "kind"), wg_text_field(object, "subject"),
-            wg_text_field(object, "message"))
-            ->is_passed_over = json_is_true(json_object_get(object, "passed_over"));
-    }
-    return warnings;
-}
+#define OWNER struct wg_warning
+const struct wg_shape wg_warning_shape = SHAPE(
+    {FIELD(kind), OR_EMPTY},
+    {FIELD(subject), OR_EMPTY},
+    {FIELD(message), OR_EMPTY},
+    {NAMED("passed_over", is_passed_over), OPTIONAL});
+#undef OWNER

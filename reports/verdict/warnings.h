@@ -7,8 +7,6 @@
 #include "reports/result.h"
 #include "reports/verdict/notices.h"
 
-struct json_t;
-
 struct wg_warning {
     char *kind;    /* the name of its doubt, or one that another version wrote */
     char *subject; /* "step 1", or the name of a quirk, exporter or service */
@@ -28,9 +26,5 @@ enum wg_doubt wg_warning_kind(const struct wg_warning *warning);
 /* Its kind, or the harmless doubt that replaces it in these runs of a scenario. */
 enum wg_doubt wg_warning_weigh(const struct wg_warning *warning, const struct wg_run_result *runs,
                                uint32_t count);
-
-/* A new reference. */
-struct json_t *wg_warnings_to_json(const struct wg_warnings *warnings);
-struct wg_warnings wg_warnings_from_json(const struct json_t *list);
 
 #endif

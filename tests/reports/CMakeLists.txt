@@ -7,6 +7,7 @@ target_link_libraries(summarise_search PRIVATE sim_kit_fuzzer)
 
 wg_test(reports_overview SOURCES test_overview.c DEPS wg_reports)
 wg_test(reports_notices SOURCES test_notices.c DEPS wg_reports)
+wg_test(reports_shape SOURCES test_shape.c DEPS wg_reports)
 wg_test(reports_reasons SOURCES test_reasons.c DEPS wg_reports sim_judges)
 target_compile_definitions(test_reports_reasons PRIVATE WG_DEBUG_BUILD=$<CONFIG:Debug>)
 wg_test(compare_properties SOURCES test_compare.c DEPS wg_reports sim_scenario)

@@ -4,21 +4,29 @@
 set(WG_UNITY_GROUP_SIZE 24)
 set(WG_UNITY_FOLDERS engine exporters reports sim)
 
-# The names that C code declares at file scope, in lines that begin with a match of `start`.
+# The names that C code declares at file scope, in lines that begin with a match of `start`. CMake is several times
+# faster with expressions that begin with a fixed character.
 function(wg_file_scope_names result start text)
   set(name "[A-Za-z_][A-Za-z_0-9]*")
+  # First the bodies of functions, which are most of the text.
+  string(REGEX REPLACE "\\) {\n( [^\n]*\n|\n)*}" ") {\n}" text "${text}")
   string(REGEX REPLACE "\\[\\[[^]]*]][ \n]?" "" text "\n${text}") # attributes
-  string(REGEX REPLACE "\\[[^]\n]*]|[][;]" "," text "${text}") # CMake's lists reserve these
-  string(REGEX REPLACE "/\\*[^*]*\\*/|__attribute__\\(\\([^\n]*\\)\\)[ \n]" "" text "${text}")
+  string(REGEX REPLACE "\\[[^]\n]*]" "," text "${text}")
+  string(REPLACE "[" "," text "${text}") # CMake's lists reserve these three
+  string(REPLACE "]" "," text "${text}")
+  string(REPLACE ";" "," text "${text}")
+  string(REGEX REPLACE "/\\*[^*]*\\*/" "" text "${text}")
+  string(REGEX REPLACE "__attribute__\\(\\([^\n]*\\)\\)[ \n]" "" text "${text}")
   string(REGEX REPLACE "\\(\\*(${name})\\)" "\\1" text "${text}") # function pointers
   string(REGEX REPLACE "\n(constexpr|thread_local) " "\nstatic " text "${text}")
   string(REGEX REPLACE "(\nstatic[ *A-Za-z_0-9]*)\n" "\\1 " text "${text}")
   string(REGEX REPLACE "\n *{" " {" text "${text}")
-  string(REGEX REPLACE "([\n ]enum( ${name})?) ?: [ A-Za-z_0-9]+{" "\\1 {" text "${text}") # a fixed type
-  string(REGEX REPLACE "(struct|union|enum) (${name} {)" "\\1 tag_\\2" text "${text}") # a namespace of their own
-  string(REGEX MATCHALL "\n(struct|union|enum) ${name} {|\n(${start})[^\n(=]*[(=]?|\n +${name} = {"
-         lines "${text}")
-  string(REGEX MATCHALL "[\n ]enum (${name} )?{[^}]*}" enums "${text}")
+  string(REGEX REPLACE "enum( ${name})? ?: [ A-Za-z_0-9]+{" "enum\\1 {" text "${text}") # a fixed type
+  foreach(kind struct union enum) # their tags have a namespace of their own
+    string(REGEX REPLACE "${kind} (${name} {)" "${kind} tag_\\1" text "${text}")
+  endforeach()
+  string(REGEX MATCHALL "\n((struct|union|enum) ${name} {|(${start})[^\n(=]*[(=]?| +${name} = {)" lines "${text}")
+  string(REGEX MATCHALL "enum (${name} )?{[^}]*}" enums "${text}")
   string(REGEX REPLACE "=[^,}]*" "," enums "${enums}")
   string(REGEX MATCHALL "${name}[ \n]?[,(={}]" names "${lines};${enums}")
   list(TRANSFORM names REPLACE "[ \n,(={}]" "")

@@ -164,13 +164,13 @@ class Scripts(unittest.TestCase):
         return (self.root / "calls").read_text().count("\n")
 
     def test_a_build_shows_how_far_it_has_come(self):
-        self.fake_cmake("for n in 1 2 20 21 39 40; do echo [$n/40] Building; done")
-        printed = self.script(0, "build", "release")
+        self.fake_cmake("for n in 1 2 20 21 39 40; do echo [$n/40${NINJA_STATUS:+ 1s}] B; done")
+        printed = self.script(0, "build", "release", NINJA_STATUS="[%f/%t %es] ")
         self.assertEqual(printed, "building release: configuring 0% 50% linking done\n")
         self.fake_cmake("echo [9/40] Building; echo broken; exit 3")
         self.assertRegex(self.script(1, "build", "release"), r"(?s)\A[^\n]*20% failed\n.*broken")
 
-    def test_only_new_presets_make_a_finished_build_configure_again(self):
+    def test_a_finished_build_configures_only_after_new_presets_or_without_its_cache(self):
         self.fake_cmake("echo [0/2] Re-checking globbed directories; echo ninja: no work to do.")
         self.script(0, "build", "release")
         self.assertEqual(self.script(0, "build", "release", WAGGLE_WERROR="1"), "")
@@ -178,9 +178,12 @@ class Scripts(unittest.TestCase):
         os.utime(self.root / "build/release/build.ninja", (0, 0))
         self.script(0, "build", "release")
         self.assertEqual(self.times_configured(), 2)
+        (self.root / "build/release/CMakeCache.txt").unlink()
+        self.script(0, "build", "release")
+        self.assertEqual(self.times_configured(), 3)
 
     def test_a_clash_of_private_names_regroups_the_files(self):
-        error = "echo In file included from /unity/a.c; echo x.c:1: error: redefinition; exit 1"
+        error = "echo In file included from /unity/a.c; echo x.c:1: error: N redefined; exit 1"
         self.fake_cmake(f'[ "$(grep -c "" calls)" = 2 ] || {{ {error}; }}')
         self.script(0, "build", "release")
         self.assertEqual(self.times_configured(), 2)

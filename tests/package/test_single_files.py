@@ -25,7 +25,8 @@ def errors_of(entry):
 @pytest.mark.slow
 def test_each_source_includes_what_it_uses():
     entries = json.loads((built.ROOT / "build/release/compile_commands.json").read_text())
-    unities = [each for each in entries if Path(each["file"]).parent.name == "unity"]
+    by_file = {each["file"]: each for each in entries}  # the inner loops are compiled twice
+    unities = [each for file, each in by_file.items() if Path(file).parent.name == "unity"]
     assert unities
     with ThreadPoolExecutor(2) as pool:
         assert "".join(pool.map(errors_of, unities)) == ""

@@ -7,6 +7,7 @@ import json
 import lzma
 import os
 import sys
+from collections import Counter
 from pathlib import Path
 
 import built
@@ -46,12 +47,14 @@ def replay(path):
     return json.loads(done.stdout) if done.returncode == 0 else None
 
 
-def record(path, scenario, variables):
+def record(path, scenario, variables, faults):
     folder = harness.new_folder()
     variables = {"WAGGLE_TODAY": tcp_runs.TODAY, "WAGGLE_OBSERVATIONS": str(folder), **variables}
     real = harness.Run(scenario, "--repeat", 0, "--shrink", "off", variables=variables)
     reasons = [each["reason"] for each in real.violations if each["invariant"] == "sink-state"]
     assert real.code == bool(reasons), real
+    for fault, count in Counter(each["fault"] for each in faults).items():
+        assert real.result["counters"].get(f"fault.fired.{fault}", 0) >= count, real
     first = min(folder.iterdir(), key=os.path.getmtime)
     path.write_bytes(lzma.compress(first.read_bytes()))
     result = replay(path)
@@ -60,14 +63,14 @@ def record(path, scenario, variables):
 
 
 class Recording:
-    """`make_scenario` and `variables` are used only for a new recording."""
+    """Only a new recording uses `make_scenario` and `variables`. Its `faults` must all happen."""
 
-    def __init__(self, name, make_scenario, variables=None):
+    def __init__(self, name, make_scenario, variables=None, faults=()):
         path = FOLDER / f"{name}.ndjson.xz"
         self.result = replay(path)
         if self.result is None:
             assert os.environ.get("WAGGLE_RECORD"), f"{path} is outdated; set WAGGLE_RECORD=1"
-            self.result = record(path, make_scenario(), variables or {})
+            self.result = record(path, make_scenario(), variables or {}, faults)
         self.result["sink_model"] = "\n".join(self.result.pop("tables"))
 
     def passes(self, warns=False):
@@ -87,6 +90,7 @@ class Run(Recording):
             f"{Path(mine['program']).stem}-{digest}",
             lambda: tcp_runs.scenario(real_exporter(**mine), *faults, **keys),
             variables,
+            faults,
         )
 
 

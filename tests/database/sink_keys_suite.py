@@ -113,11 +113,9 @@ OWN_STEP = f"element = {{elementId}} AND instance = {INSTANCE}"
 
 @pytest.mark.parametrize("server", IDS)
 def test_a_grandparent_counts(server):
+    """Each driver reads its own foreign keys."""
+    Run(steps(server, OWN_STEP)).passes()
     Run(steps(server, "element = {elementId}")).finds("sink-state", "step_id->instance->zeebe_key")
-
-
-def test_the_right_grandparent_passes():
-    recorded("own-step", lambda: steps("sqlite", OWN_STEP)).passes()
 
 
 NUMBER = "{key} % 3 + 1"
@@ -209,9 +207,12 @@ def test_delete_actions_pass_only_if_sqlite_enforces_them():
     cascade = ("sqlite", ADD_INSTANCE, "ON DELETE CASCADE", DELETE)
     Run(jobs(*cascade, pragma="PRAGMA foreign_keys = ON")).passes()
     lacks_parent(jobs(*cascade))
+    set_null = ("sqlite", ADD_INSTANCE, "ON DELETE SET NULL", DELETE)
+    Run(jobs(*set_null, pragma="PRAGMA foreign_keys = ON")).passes()
 
 
 def test_disabled_checks_leave_missing_parents_in_postgresql():
+    Run(jobs("postgresql", ADD_INSTANCE, "ON DELETE SET NULL", DELETE)).passes()
     first = ["SET session_replication_role = replica"]
     lacks_parent(jobs("postgresql", ADD_INSTANCE, "ON DELETE SET NULL", DELETE, first=first))
 

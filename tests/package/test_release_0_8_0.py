@@ -5,6 +5,7 @@ import os
 import shutil
 from pathlib import Path
 
+import cases
 import pytest
 from built import ROOT, WAGGLE
 from commands import must, waggle
@@ -20,7 +21,8 @@ def test_the_template_passes_with_its_corpus_and_its_driven_scenario():
     shutil.copytree(SAVED / "corpus", "corpus", dirs_exist_ok=True)
     os.environ["PATH"] = f"{WAGGLE.parent}:{os.environ['PATH']}"
     must("sh", "-ec", "cmake -B build; cmake --build build")
-    assert "100% tests passed out of 2" in must("ctest", "--test-dir", "build", "-E", "smoke")
+    left_out, count = ((), 3) if cases.CAMPAIGN else (("-E", "smoke"), 2)
+    assert f"100% tests passed out of {count}" in must("ctest", "--test-dir", "build", *left_out)
 
     shutil.copy(SAVED / "driven.yaml", ".")
     shutil.copy("build/libmine.so", ".")  # where that scenario expects it

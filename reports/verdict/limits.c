@@ -2,12 +2,14 @@
 #include "reports/verdict/limits.h"
 
 #include "reports/fields.h"
+#include "reports/phrase.h"
 #include "reports/stored/members.h"
 #include "reports/verdict/unrealistic.h"
 #include "sim/base/memory.h"
 
 #include <ctype.h>
 #include <stdlib.h>
+#include <string.h>
 
 static const char *const state_keys[] = {[WG_LIMIT_NOT_APPLICABLE] = "not_applicable",
                                          [WG_LIMIT_MET] = "met",
@@ -155,6 +157,14 @@ json_t *wg_limits_to_json(const struct wg_run_result *run) {
     return list;
 }
 
+/* Reports copy these texts into phrases, and compare the copies. */
+static char *shortened(char *text) {
+    if (text != nullptr) {
+        text[strlen(wg_phrase("%s", text).text)] = '\0';
+    }
+    return text;
+}
+
 static char *unless_empty(char *text) { return text != nullptr && *text != '\0' ? text : nullptr; }
 
 void wg_limits_from_json(const json_t *list, struct wg_run_result *run) {
@@ -162,8 +172,9 @@ void wg_limits_from_json(const json_t *list, struct wg_run_result *run) {
         struct wg_limit stored = {};
         wg_shape_read(&wg_limit_shape, json_array_get(list, i), &stored);
         struct wg_limit limit = stored;
-        limit.exporter = unless_empty(stored.exporter);
-        limit.detail = unless_empty(stored.detail);
+        limit.name = shortened(stored.name);
+        limit.exporter = unless_empty(shortened(stored.exporter));
+        limit.detail = unless_empty(shortened(stored.detail));
         wg_limit_add(run, limit);
         free(stored.name);
         free(stored.exporter);

@@ -1,9 +1,11 @@
 /* The lists of members that write, read, move and free a result, and the upgrade of old results. */
 #include "reports/fields.h"
+#include "reports/phrase.h"
 #include "reports/result_json.h"
 #include "reports/result_parts.h"
 #include "reports/stored/members.h"
 #include "reports/stored/upgrade.h"
+#include "reports/verdict/limits.h"
 #include "sim/base/memory.h"
 
 #include <setjmp.h>
@@ -180,6 +182,18 @@ static void random_runs_survive_reading_and_moving(void **) {
     }
 }
 
+/* Reports compare a limit's name with its copy in a phrase. */
+static void the_texts_of_a_limit_fit_into_a_phrase(void **) {
+    char name[2 * sizeof(struct wg_phrase)] = {};
+    memset(name, 'x', sizeof name - 1);
+    json_t *list = json_pack("[{s:s}]", "name", name);
+    struct wg_run_result run = {};
+    wg_limits_from_json(list, &run);
+    assert_string_equal(run.limits[0].name, wg_phrase("%s", name).text);
+    wg_run_result_done(&run);
+    json_decref(list);
+}
+
 /* --- upgrades --------------------------------------------------------------------------------- */
 
 static void assert_upgrade(const char *stored, const char *key, const char *expected) {
@@ -212,6 +226,7 @@ int main(void) {
         cmocka_unit_test(numbers_are_limited),
         cmocka_unit_test(unknown_actions_and_gaps_are_left_out),
         cmocka_unit_test(random_runs_survive_reading_and_moving),
+        cmocka_unit_test(the_texts_of_a_limit_fit_into_a_phrase),
         cmocka_unit_test(old_runs_get_what_can_be_derived),
     };
     return cmocka_run_group_tests(tests, nullptr, nullptr);

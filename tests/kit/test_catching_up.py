@@ -27,6 +27,11 @@ def buffered(case):
     return int(re.match(r"caught up, with up to (\d+) records buffered", case["happened"])[1])
 
 
+@pytest.mark.campaign
+def test_an_exporter_catches_up_from_its_full_buffer(card):
+    assert buffered(long_outage(card, "--max-backlog", 5000, records=4200)) == 4200
+
+
 def test_a_full_buffer_must_fit_the_limits_of_the_sink(card):
     case = long_outage(card, "--max-backlog", 5000, records=4200, defect="one-statement")
     assert (case["verdict"], case["invariant"]) == ("failed", "liveness")

@@ -189,10 +189,13 @@ def test_an_undeclared_index_does_not_stand_in_for_the_archive(waggle, gives_up)
     assert ("gave up on a record that it can export: rejected has" in printed) == gives_up
 
 
-def test_a_stream_that_records_fill_is_not_housekeeping():
+@pytest.mark.parametrize(
+    ("unknown", "code"), [pytest.param("none", 0, marks=pytest.mark.campaign), ("VARIABLE", 1)]
+)
+def test_a_stream_that_records_fill_is_not_housekeeping(unknown, code):
     Path("streams.py").write_text(PLACEHOLDERS)
-    args = {"url": "${sink.url}", "unknown": "VARIABLE"}
+    args = {"url": "${sink.url}", "unknown": unknown}
     target = scenario("streams.py", {"database": "redis"}, args)
-    cases, result = cases_of(target, "steady", "--shrink", "off", code=1)
-    assert "empty messages" in cases["steady"]["happened"]
+    cases, result = cases_of(target, "steady", "--shrink", "off", code=code)
+    assert ("empty messages" in cases["steady"]["happened"]) == bool(code)
     assert "housekeeping" not in {table["role"] for table in result["sink_tables"]}

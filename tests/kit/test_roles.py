@@ -82,6 +82,12 @@ def test_a_table_that_stays_empty_although_the_filter_accepts_its_records_is_nam
     assert "empty, although the filter accepts its records: variables;" in row(typo, "tables")
 
 
+@pytest.mark.campaign
+def test_without_the_typo_that_table_is_a_projection():
+    right = card("steady", LETTERS, "sqlite", "variables: VARIABLE")
+    assert roles(right) == {"projection": "projection", "variables": "projection"}
+
+
 def test_a_position_in_the_dead_letters_accounts_for_a_record_that_the_archive_lacks():
     result = card("mixed-values", LETTERS, "sqlite", "main: archive, letter: position")
     assert roles(result) == {"archive": "archive", "aside": "dead-letters"}

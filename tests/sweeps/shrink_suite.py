@@ -112,6 +112,7 @@ verify: brief
         self.waggle(f"shrink {green} --seed 1", 2, "already exists")
 
     @pytest.mark.slow
+    @pytest.mark.shrinks_and_repeats
     def test_what_does_not_repeat_gives_3(self):
         odd = (
             SMALL

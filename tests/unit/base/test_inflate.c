@@ -9,7 +9,7 @@
 enum { GZIP_HEADER = 10, GZIP_TRAILER = 8, MEMBERS = 1 << 15 };
 
 /* "hi", from `printf hi | gzip -n`. */
-static const char MEMBER[] = "\x1f\x8b\x08\0\0\0\0\0\0\x03\xcb\xc8\x04\0\xac\x2a\x93\xd8\x02\0\0\0";
+static const char member[] = "\x1f\x8b\x08\0\0\0\0\0\0\x03\xcb\xc8\x04\0\xac\x2a\x93\xd8\x02\0\0\0";
 
 static void expect_both(struct text *packed, size_t expected_len, bool is_whole) {
     struct text out = {};
@@ -31,7 +31,7 @@ static void expect_both(struct text *packed, size_t expected_len, bool is_whole)
 static void members_are_joined(void **) {
     struct text packed = {}, out = {};
     for (int i = 0; i < MEMBERS; i++) {
-        text_put(&packed, (text_view){MEMBER, sizeof MEMBER - 1});
+        text_put(&packed, (text_view){member, sizeof member - 1});
     }
     expect_both(&packed, 2 * MEMBERS, true);
     packed.len--;
@@ -43,7 +43,7 @@ static void members_are_joined(void **) {
 }
 
 static void data_may_have_no_header(void **) {
-    text_view raw = {MEMBER + GZIP_HEADER, sizeof MEMBER - 1 - GZIP_HEADER - GZIP_TRAILER};
+    text_view raw = {member + GZIP_HEADER, sizeof member - 1 - GZIP_HEADER - GZIP_TRAILER};
     struct text out = {};
     assert_false(sim_inflate(raw, true, 100, &out));
     assert_true(sim_inflate(raw, false, 100, &out));

@@ -14,7 +14,7 @@ from pathlib import Path
 import pytest
 import yaml
 from built import ROOT
-from commands import execute, must
+from commands import execute, must, write
 
 COPIED = ["script/install", "script/release", "script/lib/source.sh", "script/lib/progress.sh"]
 COPIED += [".gitattributes", ".gitignore", "packaging/commit"]
@@ -30,12 +30,6 @@ echo 'file(INSTALL build/release/waggle DESTINATION ${CMAKE_INSTALL_PREFIX}/bin 
 """
 
 
-def write(path, text, mode=0o755):
-    Path(path).parent.mkdir(parents=True, exist_ok=True)
-    Path(path).write_text(text)
-    Path(path).chmod(mode)
-
-
 def commit():
     author = ("-c", "user.name=test", "-c", "user.email=test@example.com")
     must("git", "-C", "origin", "add", "--all")
@@ -49,7 +43,7 @@ def origin(folder):
         Path("origin", name).parent.mkdir(parents=True, exist_ok=True)
         shutil.copy(ROOT / name, f"origin/{name}")
     write("origin/packaging/commit", "$Format:%H$\n")
-    write("origin/script/run", BUILD)
+    write("origin/script/run", BUILD, 0o755)
     write("origin/CMakeLists.txt", "project(waggle VERSION 1.2.3 LANGUAGES C\n")
     write("origin/CHANGELOG.md", "# Changelog\n\n## 1.2.3 (2027-01-01)\n")
     must("git", "init", "--quiet", "origin")
@@ -76,7 +70,7 @@ def releases(folder):
 def publish(program="echo released"):
     files = Path("server/org/waggle/releases/download/v1.2.3")
     write(files / "COMMIT", must("git", "-C", "origin", "rev-parse", "HEAD"))
-    write(f"{NAME}/bin/waggle", f"#!/bin/sh\n{program}\n")
+    write(f"{NAME}/bin/waggle", f"#!/bin/sh\n{program}\n", 0o755)
     archive = files / f"{NAME}.tar.gz"
     must("tar", "-czf", archive, NAME)
     digest = hashlib.sha256(archive.read_bytes()).hexdigest()
@@ -149,7 +143,7 @@ def test_a_build_is_not_shared_between_systems():
 def test_another_job_may_fill_the_cache_first():
     """That job runs during this one's build."""
     other_job = '[ -n "$OTHER" ] || OTHER=1 script/install --cache "${BUILDS%/*}/my cache"\n'
-    write("origin/script/run", BUILD + other_job)
+    write("origin/script/run", BUILD + other_job, 0o755)
     commit()
     assert (installed(), builds(), len(os.listdir("my cache"))) == ("built", 2, 1)
 

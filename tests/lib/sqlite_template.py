@@ -1,4 +1,4 @@
-"""The C template for SQLite as an exporter with storage of its own. It creates its table, so that
+"""The C template for SQLite as an exporter with external storage. It creates its table, so that
 it also works without `sink.database`, and only CONTENTS shows what it has stored."""
 
 import atexit
